@@ -6,10 +6,10 @@ export { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../defi
 export { approveRollout, pauseRollout, resumeRollout, undoRollout } from "../operations/change-rollout.ts";
 export type { KindStatistics, KindsControllerOptions } from "./definitions/kind-runners.ts";
 export { KindsController } from "./definitions/kinds-controller.ts";
+export { readLiveInstance } from "./definitions/live-instance.ts";
 export { type AdoptionPreview, previewAdoption } from "./definitions/preview-adoption.ts";
 export { type KindPreview, previewKind } from "./definitions/preview-kind.ts";
 export { previewOrder } from "./definitions/preview-schedule.ts";
-export { readLiveInstance } from "./instances/render/live-instance.ts";
 export type { ChildChange, InstancePreview } from "./rollouts/preview-instance.ts";
 export { revisionOf } from "./rollouts/revisions.ts";
 export type { Transition } from "./transition.ts";

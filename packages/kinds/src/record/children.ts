@@ -11,6 +11,7 @@ export interface FoundData {
   readonly isCertain: boolean;
 }
 
+export type LiveObjects = ReadonlyMap<ObjectKey, KubernetesObject>;
 export type ChildRecords = ReadonlyMap<ObjectKey, ChildRecord>;
 
 export function indexChildren(children: readonly ChildRecord[]): ChildRecords {

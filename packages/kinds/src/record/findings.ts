@@ -39,6 +39,8 @@ export type Finding = Circumstances &
     | About<"StalePods", "sources" | "strategy">
   );
 
+export type Findings = readonly Finding[];
+
 interface Circumstances {
   readonly child?: ObjectRef | undefined;
   /** The nested instance that has found it. */

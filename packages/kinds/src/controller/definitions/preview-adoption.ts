@@ -30,16 +30,16 @@ import { parentOf } from "../../record/parent.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { assignmentOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { isPaused, pausedAnnotation } from "../../rollout-model/instance.ts";
-import { openKind, type RunningKind } from "../instances/cache/running-kind.ts";
+import type { RunningKind } from "../instances/cache/running-kind.ts";
 import { describeOtherParent } from "../instances/cluster/find-parent.ts";
-import type { HookPreview } from "../instances/hooks/plan-hooks.ts";
-import { previewHooks } from "../instances/hooks/plan-hooks.ts";
+import { type HookPreview, previewHooks } from "../instances/hooks/plan-hooks.ts";
 import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/ownership/adopt-children.ts";
 import { secretWith } from "../instances/secrets/generated-secret.ts";
 import { type Seed, textOfEntry } from "../instances/secrets/seed-secret.ts";
 import { describeChildProblem, findingOfRefusal } from "../instances/status/refusals.ts";
 import { readRevision, revisionOf } from "../rollouts/revisions.ts";
 import { type AdoptedChild, describeAdoption } from "./describe-adoption.ts";
+import { openKind } from "./open-kind.ts";
 
 /** The entry of a Secret whose value `secret(key)` is to take. */
 type SeedSource = Omit<Seed, "value">;

@@ -31,13 +31,13 @@ import { withdrawnMessage } from "../../rollout-model/describe.ts";
 import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
 import { findLagging } from "../../rollout-model/phase.ts";
 import { resourceNameOf } from "../instances/cache/resources.ts";
-import { openKind } from "../instances/cache/running-kind.ts";
 import type { InstancePreview } from "../rollouts/preview-instance.ts";
 import { previewInstances } from "../rollouts/preview-instances.ts";
 import { findRevision } from "../rollouts/revisions.ts";
 import { runningSecrets } from "../rollouts/running-secrets.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
 import { type FormerUse, findFormerUses } from "./former-uses.ts";
+import { openKind } from "./open-kind.ts";
 import { previewSchedule, type Schedule } from "./preview-schedule.ts";
 import { afterChanges, withUnpublishedSchemas } from "./unpublished-schemas.ts";
 

@@ -1,15 +1,14 @@
 import type { DeployHost } from "@slipway/deploy";
-import type { ChildRecord, Reader } from "@slipway/deploy/engine";
+import type { Reader } from "@slipway/deploy/engine";
 import type { KubeClient, KubernetesObject, ObjectKey } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
 import type { ReconcileOutcome } from "../../definition/outcome.ts";
-import { indexChildren, recordedChildren } from "../../record/children.ts";
+import { type ChildRecords, indexChildren, recordedChildren } from "../../record/children.ts";
 import type { WasFree } from "./cache/free-names.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
-import type { Cause } from "./cause/pass-cause.ts";
-import { causeOf } from "./cause/pass-cause.ts";
-import type { Rendered } from "./render/render-instance.ts";
-import { renderInstance } from "./render/render-instance.ts";
+import { type Cause, causeOf } from "./cause/pass-cause.ts";
+import { InstanceWriter } from "./cluster/instance-writer.ts";
+import { type Rendered, renderInstance } from "./render/render-instance.ts";
 import type { RenderRequest } from "./render/render-request.ts";
 import { restoredChildren } from "./restore/backup-record.ts";
 import { isSecretOf } from "./secrets/generated-secret.ts";
@@ -30,6 +29,8 @@ interface Occasion {
   readonly mayAdopt?: ((live: KubernetesObject) => boolean) | undefined;
   /** Whether to dry-run new children too. A pass finds out by creating them. @default false */
   readonly checksCreations?: boolean | undefined;
+  /** @default a new one */
+  readonly writer?: InstanceWriter;
 }
 
 interface UpcomingValues {
@@ -46,8 +47,9 @@ export interface PassContext extends RenderRequest, Occasion {
   /** It has the kind's own rights. */
   readonly client: KubeClient;
   /** What the previous pass, or a backup, has recorded about the children. */
-  readonly recorded: ReadonlyMap<ObjectKey, ChildRecord>;
+  readonly recorded: ChildRecords;
   readonly cause: Cause;
+  readonly writer: InstanceWriter;
   /** Absent in a preview, which takes no unique values. */
   readonly upcomingValues?: UpcomingValues | undefined;
   /** The server's answers to the writes so far. */
@@ -70,6 +72,7 @@ export function createContext(
     ...request,
     ...occasion,
     concurrency: occasion.concurrency ?? 16,
+    writer: occasion.writer ?? new InstanceWriter(instance, kind),
     rendered,
     kind,
     client: childClient,

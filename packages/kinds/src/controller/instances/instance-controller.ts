@@ -23,7 +23,7 @@ import { reconcileInstance } from "./pass.ts";
 import { type DeclinedUndo, declineUndo } from "./plan/decline-undo.ts";
 import { type Report, reportInstance } from "./report-instance.ts";
 import { formatFindings } from "./status/store-findings.ts";
-import { deadlineOf, delayAfterFailure, delayWhileWaiting, waitedBy } from "./timing.ts";
+import { delayAfterFailure, delayWhileWaiting, waitedBy } from "./timing.ts";
 import { upcomingRevisionOf } from "./unique/upcoming-values.ts";
 
 export interface InstanceControllerOptions extends KindOptions {
@@ -231,8 +231,7 @@ export class InstanceController implements AsyncDisposable {
     });
     if (found === undefined) return undefined;
     const reported = pass.isNew ? undefined : pass.instance;
-    const deadlineMs = deadlineOf(this.kind.state.definition);
-    const report = { ...found, ...pass.memory.faults.soften(found, reported, pass.startMs, deadlineMs) };
+    const report = { ...found, ...pass.memory.faults.soften(found, reported, pass.startMs, this.kind.deadlineMs) };
     const written = await reportInstance(pass.instance, report, pass);
     const transition = findTransition(pass.instance, written);
     if (transition) this.#options.onTransition?.({ definition: this.kind.name, instance: key, ...transition });
@@ -270,7 +269,7 @@ export class InstanceController implements AsyncDisposable {
       isNew,
       startMs,
       watchFailure: kind.failure,
-      waitedMs: isNew ? 0 : waitedBy(instance, startMs, deadlineOf(kind.state.definition)),
+      waitedMs: isNew ? 0 : waitedBy(instance, startMs, kind.deadlineMs),
       packed: kind.children.packedOf(parent),
       inputs: {
         generation,
@@ -326,7 +325,7 @@ function delayAfter(
   { memory, waitedMs, kind }: LoadedPass,
 ): number | undefined {
   if (polls && outcome.reason === "Waiting") {
-    return Math.max(Math.min(delayWhileWaiting(waitedMs, deadlineOf(kind.state.definition)), recheckMs), 1);
+    return Math.max(Math.min(delayWhileWaiting(waitedMs, kind.deadlineMs), recheckMs), 1);
   }
   if (polls) return Math.max(Math.min(delayAfterFailure(memory.failures++), recheckMs), 1);
   memory.failures = 0;

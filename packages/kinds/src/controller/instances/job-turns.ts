@@ -8,12 +8,11 @@ import { announceHook, withdrawHook } from "./actions/parent-hook.ts";
 import type { MayBegin } from "./actions/run-actions.ts";
 import type { Judged } from "./apply/await-children.ts";
 import { ifForbidden } from "./cluster/faults.ts";
-import type { InstanceWriter } from "./cluster/instance-writer.ts";
 import type { PassContext } from "./context.ts";
 import type { Turn } from "./hooks/hook-runner.ts";
 import type { PassHooks } from "./hooks/run-hooks.ts";
 import { argumentsFor } from "./status/wording.ts";
-import { deadlineOf, deadlockMs } from "./timing.ts";
+import { deadlockMs } from "./timing.ts";
 import { activePodsOf, isStuck } from "./workloads/pods.ts";
 
 export interface BeginFacts {
@@ -38,7 +37,7 @@ export function mayBegin({ isHookBusy, pending, isTaken, isChanging, isStuck, is
   return !isChanging || isStuck || (isNested && pending.length === 0);
 }
 
-export function turnOfActions(hooks: PassHooks | undefined, judged: Judged, context: PassContext): MayBegin {
+export function turnOfActions(hooks: PassHooks | undefined, judged: Judged): MayBegin {
   const { problems } = judged;
   const { phase, inherited } = hooks?.store.record ?? emptyRecord;
   return async (isNested) =>
@@ -47,33 +46,30 @@ export function turnOfActions(hooks: PassHooks | undefined, judged: Judged, cont
       pending: hooks?.runner.pending(hooks.due).map(({ event }) => event) ?? [],
       isTaken: problems.some(({ is }) => is === "foreign" || (is === "value taken" && !isNested)),
       isChanging: phase.is !== "resting" || inherited?.isSettling === true,
-      isStuck: hooks?.runner.state === "failed" || (await getsNowhere(judged, context)),
+      isStuck: hooks?.runner.state === "failed" || (await getsNowhere(judged)),
       isNested,
     });
 }
 
-async function getsNowhere({ problems, waitingFor }: Judged, context: PassContext): Promise<boolean> {
+async function getsNowhere({ problems, waitingFor, context }: Judged): Promise<boolean> {
   const { kind, waitedMs = 0 } = context;
-  if (problems.length > 0 || waitingFor?.hasFailed || waitedMs >= deadlineOf(kind.state.definition)) return true;
+  if (problems.length > 0 || waitingFor?.hasFailed || waitedMs >= kind.deadlineMs) return true;
   if (waitingFor?.live === undefined || waitedMs < deadlockMs) return false;
   return (await activePodsOf(waitingFor.live, context).catch(ifForbidden(() => []))).some(isStuck);
 }
 
 /** A hook waits for the running action of its instance, and then for those of the nested instances. */
-export function turnOfHooks(writer: InstanceWriter, context: PassContext): Turn {
+export function turnOfHooks(context: PassContext): Turn {
   return {
     async take() {
-      const actions = new ActionRunner(writer, context);
+      const actions = new ActionRunner(context);
       const deadlineMs = context.host.now().getTime() + actions.leftMs(actions.running);
       const wait = await actions.advanceUntilDeadline();
       if (wait === undefined) return announceHook(deadlineMs, context);
       const { live, recheckMs } = wait;
       const remedy = live && runsToEnd(refOf(live)) ? `. To end that now: kubectl delete ${argumentsFor(live)}` : "";
-      return {
-        message: `it starts when the action ${actions.running?.action} has finished${remedy}`,
-        hasFailed: false,
-        recheckMs,
-      };
+      const message = `it starts when the action ${actions.running?.action} has finished${remedy}`;
+      return { message, hasFailed: false, recheckMs };
     },
     end: () => withdrawHook(context),
   };

@@ -5,12 +5,11 @@ import { SecretValues } from "@slipway/objects/secrets";
 import { formatKey } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { isMarkedFor } from "../../record/adoption-marks.ts";
-import type { Finding } from "../../record/findings.ts";
+import type { Finding, Findings } from "../../record/findings.ts";
 import { bytesRead, isCurrent } from "../../render/read-record.ts";
 import { isPaused } from "../../rollout-model/instance.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
 import { faultOf, isRetriedSilently } from "./cluster/faults.ts";
-import { InstanceWriter } from "./cluster/instance-writer.ts";
 import { createContext, noteWritten, type PassContext } from "./context.ts";
 import { childrenFinalizer, finalizeInstance } from "./deletion/delete-instance.ts";
 import { prepareDeletion } from "./deletion/prepare-deletion.ts";
@@ -36,13 +35,12 @@ import { rankFindings, showsOwnStatus } from "./status/rank-findings.ts";
 import { foreignAmong } from "./status/refusals.ts";
 import { lastingFindingsOf, maskFinding } from "./status/store-findings.ts";
 import { findingOf, informs } from "./status/wording.ts";
-import type { StepResults } from "./steps.ts";
-import { runSteps } from "./steps.ts";
-import { deadlineOf, unwatched } from "./timing.ts";
+import { runSteps, type StepResults } from "./steps.ts";
+import { unwatched } from "./timing.ts";
 import { findUpcomingValues } from "./unique/upcoming-values.ts";
 
 interface PassResult extends Pick<Report, "own" | "record" | "applied" | "actions"> {
-  readonly findings: readonly Finding[];
+  readonly findings: Findings;
   /** What must be masked in the findings. @default nothing */
   readonly secrets?: SecretValues;
 }
@@ -55,26 +53,22 @@ export async function reconcileInstance(pass: InstancePass): Promise<Report | un
   if (result === undefined) return undefined;
   const { findings, secrets = new SecretValues(), ...status } = result;
   const masked = findings.map((each) => maskFinding(each, secrets));
-  const { outcome, ...ranking } = rankFindings(masked, waitedMs >= deadlineOf(kind.state.definition));
+  const { outcome, ...ranking } = rankFindings(masked, waitedMs >= kind.deadlineMs);
   const message = outcome.state === "ready" ? outcome.message : secrets.mask(outcome.message);
   return { ...status, ...ranking, outcome: { ...outcome, message } };
 }
 
 /** The children get their owners even while the instance is paused or stalled. */
 async function advanceAndOwn(pass: InstancePass): Promise<PassResult | undefined> {
-  const { instance, parent, kind } = pass;
+  const { instance, parent, objects, kind } = pass;
   const result = await advance(pass);
   const unowned = (await ownRestoredChildren(parent, kind)) ? [unwatched] : [];
-  const unshared = await settleSecondOwner(parent, pass.objects.values(), kind);
-  const lasting = result?.record
+  const unshared = await settleSecondOwner(parent, objects.values(), kind);
+  if (result === undefined) return undefined;
+  const lasting = result.record
     ? []
-    : [...lastingFindingsOf(instance), ...findFailingAmong(pass.objects.values(), instance)];
-  return (
-    result && {
-      ...result,
-      findings: [...result.findings, ...unowned, ...unshared, ...lasting].concat(pass.declinedUndo ?? []),
-    }
-  );
+    : [...lastingFindingsOf(instance), ...findFailingAmong(objects.values(), instance)];
+  return { ...result, findings: [result.findings, unowned, unshared, lasting, pass.declinedUndo ?? []].flat() };
 }
 
 async function advance(pass: InstancePass): Promise<PassResult | undefined> {
@@ -168,12 +162,12 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
   const context = createContext(request, rendered, kind, occasion);
   const unusable = await refuseName(context);
   if (unusable !== undefined) return { findings: [unusable] };
-  const writer = new InstanceWriter(pass.instance, kind);
-  await saveGenerated(context, writer);
-  await prepareDeletion(writer, context);
+  await saveGenerated(context);
+  await prepareDeletion(context);
   const upcomingValues = await findUpcomingValues(pass.upcoming, context);
-  const { findings, done } = await runTakingOver({ upcomingValues, ...context }, writer);
-  if (leavesNamespaceOpen(objectsIfNamespaces(context))) await writer.setFinalizers({ [childrenFinalizer]: true });
+  const { findings, done } = await runTakingOver({ upcomingValues, ...context });
+  if (leavesNamespaceOpen(objectsIfNamespaces(context)))
+    await context.writer.setFinalizers({ [childrenFinalizer]: true });
 
   // The pass's own writes need another pass only if they change something that the render has read.
   const written = new Map([...objects, ...context.written.map((each) => [each.metadata.uid, each] as const)]);
@@ -196,8 +190,8 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
 }
 
 /** Saves the values of `secret()` before any child uses them. */
-async function saveGenerated(context: PassContext, writer: InstanceWriter): Promise<void> {
-  const { parent, rendered, kind } = context;
+async function saveGenerated(context: PassContext): Promise<void> {
+  const { parent, rendered, writer, kind } = context;
   const secret = await saveSecret(parent, rendered.secret, rendered.generated, kind);
   if (secret === undefined) return;
   if (secret !== rendered.secret) noteWritten(secret, context);
@@ -205,13 +199,13 @@ async function saveGenerated(context: PassContext, writer: InstanceWriter): Prom
 }
 
 /** Runs the steps, and takes over the objects that have the names of children: from an instance above, or with the consent that they carry. */
-async function runTakingOver(context: PassContext, writer: InstanceWriter): Promise<StepResults> {
-  const { parent, kind } = context;
-  const first = await runSteps(context, writer);
+async function runTakingOver(context: PassContext): Promise<StepResults> {
+  const { parent, writer, kind } = context;
+  const first = await runSteps(context);
   const foreign = foreignAmong(first.done?.problems ?? []);
   if (foreign.length === 0) return first;
   const handover = await takeFromAbove(foreign, parent, kind);
-  const { findings, done } = handover === "taken" ? await runSteps(context, writer) : first;
+  const { findings, done } = handover === "taken" ? await runSteps(context) : first;
   const left = foreignAmong(done?.problems ?? []);
   if (left.length > 0 && left.every((live) => isMarkedFor(live, parent))) {
     const adoption = await adoptChildren({ ...context, parent: { ...parent, object: writer.instance } });

@@ -1,18 +1,15 @@
 /** From a render to the children and their records. No step waits: a change of the instance or of a child causes another pass. */
 
-import type { JsonObject, ObjectKey } from "@slipway/objects";
-import { objectAt } from "@slipway/objects";
+import { type JsonObject, objectAt } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
 import type { ChildRecords } from "../../record/children.ts";
-import type { Finding } from "../../record/findings.ts";
+import type { Findings } from "../../record/findings.ts";
 import { runActions } from "./actions/run-actions.ts";
-import type { Judged } from "./apply/await-children.ts";
-import { awaitChildren, findOtherPodTrouble, findStandIns, findUnready } from "./apply/await-children.ts";
+import { awaitChildren, findOtherPodTrouble, findStandIns, findUnready, type Judged } from "./apply/await-children.ts";
 import { growVolumes } from "./apply/grow-volumes.ts";
 import { recordChildren } from "./apply/record-children.ts";
 import { tendWorkloads } from "./apply/tend-workloads.ts";
 import { writeChildren } from "./apply/write-children.ts";
-import type { InstanceWriter } from "./cluster/instance-writer.ts";
 import { withListedData } from "./consequences/find-data.ts";
 import type { PassContext } from "./context.ts";
 import { keepDeletionOrder } from "./deletion/prepare-deletion.ts";
@@ -34,7 +31,7 @@ import { findNested } from "./status/store-findings.ts";
 import { settleValues } from "./unique/settle-values.ts";
 
 export interface StepResults {
-  readonly findings: readonly Finding[];
+  readonly findings: Findings;
   /** Absent if the whole render was refused, so that the previous record still holds. */
   readonly done?: Done | undefined;
 }
@@ -46,39 +43,32 @@ interface Done extends Judged {
 }
 
 /** Each step takes what the earlier ones have returned, so the types keep their order. */
-export async function runSteps(context: PassContext, writer: InstanceWriter): Promise<StepResults> {
-  const { rendered, secrets, kind } = context;
+export async function runSteps(context: PassContext): Promise<StepResults> {
+  const { rendered, secrets, writer, kind } = context;
   const plan = await planPass(context);
   const refused = plan.refusal && findingOfRefusal(plan, context);
   if (refused !== undefined) return { findings: [refused] };
   await keepDeletionOrder(plan, writer);
   const store = tracksHooks(writer.instance, rendered, kind) ? new InstanceHooks(writer, secrets, kind) : undefined;
   const skipped = store ? await findSkippedInstall(store, plan, context) : [];
-  const hooks = store && (await beginHooks(store, plan, turnOfHooks(writer, context), context));
+  const hooks = store && (await beginHooks(store, plan, turnOfHooks(context), context));
   const written = await writeChildren(plan, hooks?.awaitsHook, context);
-  const workloads = await tendWorkloads(written, context);
+  const workloads = await tendWorkloads(written);
   const judged = await awaitChildren(written);
-  const verdictOn = (key: ObjectKey): boolean | undefined =>
-    judged.readiness.has(key) ? judged.readiness.isReady(key) : undefined;
-  const wanted = findFailingConditions(
-    recordChildren(judged, workloads.configs, context),
-    judged.live,
-    verdictOn,
-    context,
-  );
-  const children = await pruneChildren(judged, wanted.children, writer, context);
-  const values = await settleValues(plan.requests, judged.entries, writer, context);
-  const volumes = await growVolumes(judged, context);
+  const wanted = findFailingConditions(judged, recordChildren(judged, workloads));
+  const children = await pruneChildren(judged, wanted.children);
+  const values = await settleValues(plan.requests, judged.entries, context);
+  const volumes = await growVolumes(judged);
   const ran = hooks ? await runHooks(hooks, judged, context) : [];
-  const actions = await runActions(judged, turnOfActions(hooks, judged, context), writer, context);
+  const actions = await runActions(judged, turnOfActions(hooks, judged));
   const findings = [
     [skipped, workloads.findings, findUnready(judged), wanted.findings, values, volumes, ran, actions.findings],
-    findRefusal(judged, children, context),
+    findRefusal(judged, children),
     findUnrendered(context),
-    await findOtherPodTrouble(judged, children, context),
-    findStandIns(judged, context),
+    await findOtherPodTrouble(judged, children),
+    findStandIns(judged),
     findLeftBehind(children, context),
-    await findLeftClaims(judged, children, context),
+    await findLeftClaims(judged, children),
     findNested(context),
   ].flat(2);
   const record = {
@@ -89,7 +79,7 @@ export async function runSteps(context: PassContext, writer: InstanceWriter): Pr
 }
 
 /** Finds the reason why children were refused. A quota counts a deleted child for a moment, so it needs to know what is pruned. */
-function findRefusal({ problems, plan }: Judged, children: ChildRecords, context: PassContext): readonly Finding[] {
+function findRefusal({ problems, plan, context }: Judged, children: ChildRecords): Findings {
   const finding = findingOfRefusal({ problems }, context);
   if (finding === undefined) return [];
   const hasPruned = plan.dropped.some(({ live }) => !children.has(keyOf(live)));

@@ -1,6 +1,5 @@
 /** When an instance that waits is diagnosed, stalls, and is looked at again. */
 import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
-import { type KindDefinition, progressDeadlineSecondsOf } from "../../definition/kind-definition.ts";
 import type { Finding } from "../../record/findings.ts";
 
 /** After this wait, pods and events are read to say why. Most children are ready sooner. */
@@ -14,11 +13,6 @@ export const stoppingMs = 60_000;
 
 /** For a step that waits for something that no watch reports. */
 export const unwatched: Finding = { reason: "Unwatched", recheckMs: 60_000 };
-
-/** How long an instance may wait before it is stalled, in milliseconds. */
-export function deadlineOf({ spec }: KindDefinition): number {
-  return progressDeadlineSecondsOf(spec.rollout) * 1000;
-}
 
 const retryMs = { first: 500, last: 60_000 } as const;
 

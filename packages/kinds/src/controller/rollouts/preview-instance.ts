@@ -10,7 +10,7 @@ import {
   type ObjectRef,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { rollsOut } from "@slipway/objects/facts";
+import { offeredActionsOf, rollsOut } from "@slipway/objects/facts";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { formatKey } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
@@ -23,19 +23,19 @@ import type { RunningKind } from "../instances/cache/running-kind.ts";
 import { type Fault, faultOf } from "../instances/cluster/faults.ts";
 import { findCutOffServices } from "../instances/consequences/cut-off-services.ts";
 import { type PassContext, renderContext } from "../instances/context.ts";
-import { findInvalidHooks, findNewHookNames, type HookPreview, previewHooks } from "../instances/hooks/plan-hooks.ts";
+import { findInvalidHooks, type HookPreview, previewHooks } from "../instances/hooks/plan-hooks.ts";
 import { dropFactsOf, examineDropped } from "../instances/plan/find-dropped.ts";
 import { type PassPlan, planPass } from "../instances/plan/plan-pass.ts";
 import { findingOfUnmount, leftClaimsAmong } from "../instances/prune/left-claims.ts";
-import { describeOffers } from "../instances/render/action-marks.ts";
+import { type ActionMark, actionsIn } from "../instances/render/action-marks.ts";
 import { isProvisional, listsAll } from "../instances/render/extent.ts";
-import type { RenderRequest } from "../instances/render/render-request.ts";
-import { requestFor } from "../instances/render/render-request.ts";
+import { type RenderRequest, requestFor } from "../instances/render/render-request.ts";
 import { rankFindings } from "../instances/status/rank-findings.ts";
 import { findingOfRefusal } from "../instances/status/refusals.ts";
 import { sentencesOf } from "../instances/status/wording.ts";
 import { keptPodsOf } from "../instances/workloads/old-template.ts";
 import { checkPods } from "./check-pods.ts";
+import { findNewHookNames } from "./name-clashes.ts";
 import type { AddRunningSecrets } from "./running-secrets.ts";
 import { describeMovedSubPaths } from "./sub-paths.ts";
 
@@ -249,4 +249,13 @@ function describe(change: Change, secrets: SecretValues, knowsSecrets: boolean):
 
 function withoutLiveValue(difference: Difference): Difference {
   return "before" in difference && difference.change !== "reordered" ? { ...difference, before: MASK } : difference;
+}
+
+/** How the actions of a render differ from those that the instance offers now. */
+function describeOffers(instance: KubernetesObject, marks: readonly ActionMark[] | undefined): readonly string[] {
+  const [before, after] = [offeredActionsOf(instance), actionsIn(marks)];
+  return [
+    ...after.filter((name) => !before.includes(name)).map((name) => `${name} is new, and runs only on request`),
+    ...before.filter((name) => !after.includes(name)).map((name) => `${name} is no longer offered`),
+  ];
 }

@@ -20,15 +20,13 @@ import {
 } from "../../../record/action-record.ts";
 import { renamedAttempt, runOf } from "../../../record/hook-run.ts";
 import { faultOf, isRetriedSilently } from "../cluster/faults.ts";
-import type { InstanceWriter } from "../cluster/instance-writer.ts";
 import { confirmInstance } from "../cluster/instance-writer.ts";
 import type { PassContext } from "../context.ts";
 import { isAwaited, type RunnableHook } from "../hooks/hook-ids.ts";
 import { HookObjects } from "../hooks/hook-objects.ts";
 import { isProvisional } from "../render/extent.ts";
 import { describeError } from "../status/refusals.ts";
-import type { Wait } from "../timing.ts";
-import { briefFaultMs, deadlineOf, diagnosisMs, stoppingMs } from "../timing.ts";
+import { briefFaultMs, diagnosisMs, stoppingMs, type Wait } from "../timing.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
 import { advanceNested } from "./nested-action.ts";
 import { parentDeadlineOf } from "./parent-hook.ts";
@@ -39,18 +37,16 @@ import { parentDeadlineOf } from "./parent-hook.ts";
  */
 export class ActionRunner {
   readonly objects: HookObjects;
-  readonly #writer: InstanceWriter;
   readonly #context: PassContext;
 
-  constructor(writer: InstanceWriter, context: PassContext) {
-    this.#writer = writer;
+  constructor(context: PassContext) {
     this.#context = context;
     this.objects = new HookObjects({ ...context, waitedMs: this.#sinceMs(this.running?.startTime) });
   }
 
   /** @throws {SlipwayError} `DATA_FORMAT_TOO_NEW` */
   get record(): ActionRecord {
-    const record = actionRecordOf(this.#writer.instance);
+    const record = actionRecordOf(this.#context.writer.instance);
     if (record !== undefined) return record;
     const fact = "has a newer format than this controller knows. Upgrade the controller.";
     throw new SlipwayError(`the annotation ${actionRecordAnnotation} ${fact}`, { code: "DATA_FORMAT_TOO_NEW" });
@@ -75,7 +71,12 @@ export class ActionRunner {
     const state = message === undefined ? "Succeeded" : "Failed";
     await this.#save({ ...run, state, message, completionTime: this.#now() });
     const text = `The action ${run.action} has ${message === undefined ? "succeeded" : `failed: ${message}`}`;
-    await kind.recordEvent(this.#writer.instance, message === undefined ? "Normal" : "Warning", `Action${state}`, text);
+    await kind.recordEvent(
+      this.#context.writer.instance,
+      message === undefined ? "Normal" : "Warning",
+      `Action${state}`,
+      text,
+    );
   }
 
   /** Takes the running action as far as it goes. Returns what it waits for, or `undefined` if none runs any more. */
@@ -100,7 +101,7 @@ export class ActionRunner {
     const { live } = wait;
     const isJob = live !== undefined && runsToEnd(refOf(live));
     if (leftMs <= 0 && !live?.metadata.deletionTimestamp) {
-      await confirmInstance(this.#writer, this.#context.kind);
+      await confirmInstance(this.#context.writer, this.#context.kind);
       if (live !== undefined) await this.objects.delete(live, "Foreground");
       if (!isJob) return this.end(run, `it was given up, because a hook had waited too long for ${wait.message}`);
     }
@@ -116,7 +117,7 @@ export class ActionRunner {
     }
     try {
       if (!step.isNested) return await this.#advanceObject(run, step.target);
-      if (!run.isStarted) await confirmInstance(this.#writer, this.#context.kind);
+      if (!run.isStarted) await confirmInstance(this.#context.writer, this.#context.kind);
       const wait = await advanceNested(run, step.target.ref, this.#context);
       await this.#noteStart(run, wait);
       return wait;
@@ -158,7 +159,7 @@ export class ActionRunner {
         await this.#save(renamed);
         return this.#advanceObject(renamed, rendered);
       }
-      await confirmInstance(this.#writer, this.#context.kind);
+      await confirmInstance(this.#context.writer, this.#context.kind);
       const wait = await this.objects.start(hook);
       if (wait !== undefined) return wait;
     }
@@ -182,16 +183,16 @@ export class ActionRunner {
   }
 
   #save(run: RecordedRun): Promise<void> {
-    return this.#writer.annotate({
-      [actionRecordAnnotation]: formatActions(withRun(this.record, run), this.#writer.instance),
+    return this.#context.writer.annotate({
+      [actionRecordAnnotation]: formatActions(withRun(this.record, run), this.#context.writer.instance),
     });
   }
 
   /** The time that an action has left once a hook waits for it. It gets half of the kind's deadline, so that the hook has the rest. */
   leftMs(run: RecordedRun | undefined): number {
     const { kind, host } = this.#context;
-    const aboveMs = (parentDeadlineOf(this.#writer.instance, host.now()) ?? Infinity) - host.now().getTime();
-    return Math.min(deadlineOf(kind.state.definition) / 2 - this.#sinceMs(run?.awaitedTime), aboveMs);
+    const aboveMs = (parentDeadlineOf(this.#context.writer.instance, host.now()) ?? Infinity) - host.now().getTime();
+    return Math.min(kind.deadlineMs / 2 - this.#sinceMs(run?.awaitedTime), aboveMs);
   }
 
   #sinceMs(time: string | undefined): number {

@@ -12,8 +12,7 @@ import { isManagedBy } from "../../../record/owners.ts";
 import { ifForbidden, isRefusal } from "../cluster/faults.ts";
 import { noteWritten, type PassContext } from "../context.ts";
 import { actionsIn } from "../render/action-marks.ts";
-import type { Wait } from "../timing.ts";
-import { stoppingMs } from "../timing.ts";
+import { stoppingMs, type Wait } from "../timing.ts";
 import { stepsOfAction } from "./action-steps.ts";
 
 const annotation = "slipway/parent-hook";

@@ -8,17 +8,14 @@ import {
   idOfRequest,
   reportedRecordOf,
 } from "../../../record/action-record.ts";
-import type { Finding } from "../../../record/findings.ts";
+import type { Findings } from "../../../record/findings.ts";
 import type { Judged } from "../apply/await-children.ts";
 import type { Written } from "../apply/write-children.ts";
-import type { InstanceWriter } from "../cluster/instance-writer.ts";
-import type { PassContext } from "../context.ts";
 import { childrenNamedBy } from "../hooks/hook-needs.ts";
 import { actionsIn } from "../render/action-marks.ts";
 import { listsAll } from "../render/extent.ts";
 import type { ActionReport } from "../status/action-status.ts";
-import type { Wait } from "../timing.ts";
-import { unwatched } from "../timing.ts";
+import { unwatched, type Wait } from "../timing.ts";
 import { ActionRunner } from "./action-runner.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
 import { parentDeadlineOf, parentHookWait } from "./parent-hook.ts";
@@ -30,14 +27,12 @@ export type MayBegin = (isNested: boolean) => Promise<boolean>;
 export async function runActions(
   judged: Judged,
   mayBegin: MayBegin,
-  writer: InstanceWriter,
-  pass: PassContext,
-): Promise<{ readonly findings: readonly Finding[]; readonly report: ActionReport }> {
-  const { rendered, secrets } = pass;
+): Promise<{ readonly findings: Findings; readonly report: ActionReport }> {
+  const { rendered, cached, secrets, writer, host } = judged.context;
   const offered = listsAll(rendered) ? actionsIn(rendered.actionMarks) : undefined;
-  if (actionRecordOf(writer.instance)?.serial === 0 && !pass.cached.some(isOfAction))
+  if (actionRecordOf(writer.instance)?.serial === 0 && !cached.some(isOfAction))
     return { findings: [], report: { offered } };
-  const runner = new ActionRunner(writer, pass);
+  const runner = new ActionRunner(judged.context);
   const { sent, serial } = reportedRecordOf(writer.instance);
   const taken = actionRequestsOf(writer.instance).filter((each) => sent.includes(idOfRequest(each)));
   await writer.annotate({
@@ -45,10 +40,10 @@ export async function runActions(
     [actionRecordAnnotation]: formatActions(runner.record, writer.instance),
   });
   const wait =
-    parentDeadlineOf(writer.instance, pass.host.now()) === undefined
-      ? ((await runner.advance()) ?? (await beginNext(runner, judged, mayBegin, pass)))
+    parentDeadlineOf(writer.instance, host.now()) === undefined
+      ? ((await runner.advance()) ?? (await beginNext(runner, judged, mayBegin)))
       : ((await runner.advanceUntilDeadline()) ?? parentHookWait);
-  await tidyActions(runner.objects, writer.instance, pass.cached);
+  await tidyActions(runner.objects, writer.instance, cached);
   const report = { offered, record: runner.record, waitsFor: wait && secrets.mask(wait.message) };
   // Requests and Jobs are tidied once the status has the record, and writing the status causes no pass.
   if (wait === undefined && serial === runner.record.serial) return { findings: [], report };
@@ -56,24 +51,15 @@ export async function runActions(
 }
 
 /** One run begins in a pass at most. Its record causes the next pass. */
-async function beginNext(
-  runner: ActionRunner,
-  judged: Judged,
-  mayBegin: MayBegin,
-  pass: PassContext,
-): Promise<Wait | undefined> {
-  const { rendered, cause } = pass;
+async function beginNext(runner: ActionRunner, judged: Judged, mayBegin: MayBegin): Promise<Wait | undefined> {
+  const { rendered, cause } = judged.context;
   const run = runner.record.runs.find((each) => !hasEnded(each));
   if (run === undefined || !cause.isWholeRender) return undefined;
-  const steps = stepsOfAction(run.action, pass);
+  const steps = stepsOfAction(run.action, judged.context);
   const isNested = steps.length > 0 && steps.every((step) => step.isNested);
   if (!(await mayBegin(isNested)) || !steps.every((step) => hasNeeds(step, judged))) return undefined;
-  if (steps.length === 0) {
-    return runner.end(
-      run,
-      `the instance has no such action. It offers ${actionsIn(rendered.actionMarks).join(", ") || "none"}`,
-    );
-  }
+  const offers = actionsIn(rendered.actionMarks).join(", ") || "none";
+  if (steps.length === 0) return runner.end(run, `the instance has no such action. It offers ${offers}`);
   for (const { target } of steps) {
     const wait = await runner.objects.findRunning(target);
     if (wait !== undefined) return wait;

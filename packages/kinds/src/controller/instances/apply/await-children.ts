@@ -5,11 +5,9 @@ import { refOf } from "@slipway/objects/cluster";
 import { isCustom, isJob, managedFieldsOf } from "@slipway/objects/facts";
 import { simulatedAnnotation } from "../../../definition/names.ts";
 import type { ChildRecords } from "../../../record/children.ts";
-import type { Finding } from "../../../record/findings.ts";
-import type { PassContext } from "../context.ts";
+import type { Finding, Findings } from "../../../record/findings.ts";
 import { listsAll } from "../render/extent.ts";
-import type { Wait } from "../timing.ts";
-import { diagnosisMs, unwatched } from "../timing.ts";
+import { diagnosisMs, unwatched, type Wait } from "../timing.ts";
 import type { Written } from "./write-children.ts";
 
 /** The children of a pass once each is judged. */
@@ -27,7 +25,7 @@ export async function awaitChildren(written: Written): Promise<Judged> {
   return { ...written, waitingFor: wait?.hasFailed ? wait : (running ?? wait) };
 }
 
-export function findUnready({ plan, readiness, waitingFor }: Judged): readonly Finding[] {
+export function findUnready({ plan, readiness, waitingFor }: Judged): Findings {
   if (waitingFor === undefined) return plan.changes.some(isLeftToForeignAutoscaler) ? [unwatched] : [];
   const { message, hasFailed, live, recheckMs } = waitingFor;
   const child = live && refOf(live);
@@ -42,10 +40,10 @@ export function findUnready({ plan, readiness, waitingFor }: Judged): readonly F
  * watched, so they are read only after a wait, for a failing condition, and until a known trouble is over.
  */
 export async function findOtherPodTrouble(
-  { plan, live, waitingFor, readiness }: Judged,
+  { plan, live, waitingFor, readiness, context }: Judged,
   children: ChildRecords,
-  { parent, reader, signal, waitedMs = 0 }: PassContext,
-): Promise<readonly Finding[]> {
+): Promise<Findings> {
+  const { parent, reader, signal, waitedMs = 0 } = context;
   const known = storedFindingsOf(parent.object).flatMap(({ reason, child }) =>
     reason === "PodTrouble" && child ? formatObjectKey(child) : [],
   );
@@ -67,10 +65,8 @@ function isLeftToForeignAutoscaler(change: Change): boolean {
 }
 
 /** Finds the children whose status is not real, and one that needs a stand-in because no operator runs for it. */
-export function findStandIns(
-  { waitingFor }: Judged,
-  { rendered, cached, kind, waitedMs = 0 }: PassContext,
-): readonly Finding[] {
+export function findStandIns({ waitingFor, context }: Judged): Findings {
+  const { rendered, cached, kind, waitedMs = 0 } = context;
   const awaited = waitingFor?.live ? [waitingFor.live] : rendered.needs === undefined ? [] : cached;
   const shown = waitingFor === undefined && listsAll(rendered) ? cached : awaited;
   const findings = shown.filter(hasStandIn).map((each): Finding => ({ reason: "Simulated", child: refOf(each) }));

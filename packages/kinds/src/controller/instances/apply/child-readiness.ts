@@ -24,9 +24,9 @@ import {
   textAt,
 } from "@slipway/objects";
 import { exitsOf, hasStatusCode, isCustom, isJob, isWorkload, rollsOut, untilSteadyMs } from "@slipway/objects/facts";
+import type { LiveObjects } from "../../../record/children.ts";
 import type { PassContext } from "../context.ts";
-import type { Wait } from "../timing.ts";
-import { diagnosisMs } from "../timing.ts";
+import { diagnosisMs, type Wait } from "../timing.ts";
 
 interface Verdict {
   readonly readiness: Readiness;
@@ -89,7 +89,7 @@ export class ChildReadiness {
   }
 
   /** Reads the pods of the workloads that are back after a crash. Call it before `judge`. Healthy children cost no request. */
-  async findCrashLoops(children: ReadonlyMap<ObjectKey, KubernetesObject>): Promise<void> {
+  async findCrashLoops(children: LiveObjects): Promise<void> {
     for (const [key, { mayCrash }] of this.#context.recorded) {
       const live = mayCrash ? children.get(key) : undefined;
       if (live === undefined || readinessOf(live).state !== "ready") continue;
@@ -163,11 +163,7 @@ export class ChildReadiness {
    * Counts the claims of a stage as ready that bind only once a pod uses them, while none does. A claim whose workload is about
    * to start costs no request.
    */
-  async judgeLateClaims(
-    stage: readonly Target[],
-    order: ApplyOrder,
-    children: ReadonlyMap<ObjectKey, KubernetesObject>,
-  ): Promise<void> {
+  async judgeLateClaims(stage: readonly Target[], order: ApplyOrder, children: LiveObjects): Promise<void> {
     const { reader, recorded, signal } = this.#context;
     for (const { key } of stage) {
       const { live, isUnbound, notes } = this.#verdicts.get(key) ?? {};

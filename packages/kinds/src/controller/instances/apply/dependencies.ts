@@ -1,7 +1,6 @@
 /** Decides whether a child's change waits for the children that it depends on. */
 
-import type { Readiness } from "@slipway/deploy";
-import { type Change, readinessOf } from "@slipway/deploy";
+import { type Change, type Readiness, readinessOf } from "@slipway/deploy";
 import type { ApplyOrder } from "@slipway/deploy/engine";
 import type { ObjectKey } from "@slipway/objects";
 import { isJob } from "@slipway/objects/facts";

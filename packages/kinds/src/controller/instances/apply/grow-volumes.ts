@@ -1,16 +1,13 @@
 import { describeUngrown, growClaims, isResized, notesOn } from "@slipway/deploy/engine";
-import type { Finding } from "../../../record/findings.ts";
+import type { Finding, Findings } from "../../../record/findings.ts";
 import { listingWith } from "../cluster/faults.ts";
-import type { PassContext } from "../context.ts";
 import { claimRightsAdvice } from "../plan/examine-child.ts";
 import { unwatched } from "../timing.ts";
 import type { Written } from "./write-children.ts";
 
 /** Grows the claims of the applied children, and finds what stays different from the render: sizes, and fields that others manage. */
-export async function growVolumes(
-  { plan, live, entries }: Written,
-  { client, reader, signal }: PassContext,
-): Promise<readonly Finding[]> {
+export async function growVolumes({ plan, live, entries, context }: Written): Promise<Findings> {
+  const { client, reader, signal } = context;
   const findings: Finding[] = [];
   const access = { client: { ...client, list: listingWith(reader, client) }, signal, claimRightsAdvice };
   for (const { target, claims, sizeNotes, keptNotes } of plan.changes) {

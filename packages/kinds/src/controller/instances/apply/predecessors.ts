@@ -1,6 +1,5 @@
 import type { Change } from "@slipway/deploy";
-import type { ObjectKey } from "@slipway/objects";
-import { type KubernetesObject, objectsAt } from "@slipway/objects";
+import { type KubernetesObject, type ObjectKey, objectsAt } from "@slipway/objects";
 import { isJob } from "@slipway/objects/facts";
 import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";

@@ -1,22 +1,16 @@
 import type { ChildRecord } from "@slipway/deploy/engine";
 import type { ObjectKey } from "@slipway/objects";
-import type { ChildRecords } from "../../../record/children.ts";
-import { toChild } from "../../../record/children.ts";
+import { type ChildRecords, toChild } from "../../../record/children.ts";
 import { recordDeferred } from "../cause/child-cause.ts";
-import type { PassContext } from "../context.ts";
 import { recordRuns } from "../workloads/job-runs.ts";
 import type { Judged } from "./await-children.ts";
 import { awaitedKinds } from "./awaited-kinds.ts";
+import type { Tended } from "./tend-workloads.ts";
 
-/**
- * Returns the records of the wanted children in apply order. A child that was never created has none.
- *
- * @param configs from `tendWorkloads`
- */
+/** Returns the records of the wanted children in apply order. A child that was never created has none. */
 export function recordChildren(
-  { plan, entries, deferred, readiness }: Judged,
-  configs: ReadonlyMap<ObjectKey, Partial<ChildRecord>>,
-  context: PassContext,
+  { plan, entries, deferred, readiness, context }: Judged,
+  { configs }: Tended,
 ): ChildRecords {
   const { targets, order, live } = plan;
   const awaited = new Set([...new Set(targets.map(({ key }) => order.awaits(key)))].flat());

@@ -2,7 +2,7 @@ import type { ChildRecord } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectKey } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { hasStatusCode, rollsOut } from "@slipway/objects/facts";
-import type { Finding } from "../../../record/findings.ts";
+import type { Finding, Findings } from "../../../record/findings.ts";
 import type { PassContext } from "../context.ts";
 import { findFailedPod, mayNeedHealing, unreadyMsOf } from "../workloads/failed-pod.ts";
 import { findOldTemplate } from "../workloads/old-template.ts";
@@ -10,17 +10,14 @@ import { activePodsOf, startingMs } from "../workloads/pods.ts";
 import { findStalePods } from "../workloads/stale-pods.ts";
 import type { Written } from "./write-children.ts";
 
-interface Tended {
-  readonly findings: readonly Finding[];
+export interface Tended {
+  readonly findings: Findings;
   /** What to record about the configuration that the pods of each applied workload run with. */
   readonly configs: ReadonlyMap<ObjectKey, Pick<ChildRecord, "startedConfig" | "followedConfig">>;
 }
 
 /** Finds the pods that are behind their workloads, and replaces one that keeps its StatefulSet from updating. */
-export async function tendWorkloads(
-  { plan, live, entries, readiness }: Written,
-  context: PassContext,
-): Promise<Tended> {
+export async function tendWorkloads({ plan, live, entries, readiness, context }: Written): Promise<Tended> {
   const [findings, configs] = [[] as Finding[], new Map<ObjectKey, Partial<ChildRecord>>()];
   for (const target of plan.targets.filter(({ ref }) => rollsOut(ref))) {
     const workload = live.get(target.key);

@@ -4,6 +4,7 @@ import { ApiStatusError, byCodeUnit, type KubernetesObject, type ObjectKey } fro
 import { refOf } from "@slipway/objects/cluster";
 import { metadataPatch } from "@slipway/objects/facts";
 import { controllerManager } from "../../../definition/names.ts";
+import type { LiveObjects } from "../../../record/children.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { causeOfChild } from "../cause/child-cause.ts";
 import { indirectAnnotation } from "../cause/pass-cause.ts";
@@ -13,14 +14,11 @@ import { definitionOf } from "../cluster/definition-of.ts";
 import { faultOf, isRetriedSilently } from "../cluster/faults.ts";
 import { confirmUndeleted, sparingOrphan } from "../cluster/spare-orphans.ts";
 import { findLostData } from "../consequences/find-data.ts";
-import type { PassContext } from "../context.ts";
-import { noteWritten } from "../context.ts";
-import type { ChildEntry } from "../plan/applied-values.ts";
-import { entryAfter } from "../plan/applied-values.ts";
+import { noteWritten, type PassContext } from "../context.ts";
+import { type ChildEntry, entryAfter } from "../plan/applied-values.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { readinessRulesOf } from "../render/ready-when.ts";
-import type { ChildProblem } from "../status/refusals.ts";
-import { foreignAmong } from "../status/refusals.ts";
+import { type ChildProblem, foreignAmong } from "../status/refusals.ts";
 import type { Wait } from "../timing.ts";
 import { ChildReadiness } from "./child-readiness.ts";
 import { waitsForDependency } from "./dependencies.ts";
@@ -29,6 +27,7 @@ import { findPredecessors } from "./predecessors.ts";
 
 /** What the writes of a pass have left. */
 export interface Written {
+  readonly context: PassContext;
   readonly plan: PassPlan;
   /** Present if a `pre-` hook is pending: whether a child has to wait for it. */
   readonly awaitsHook: ((child: ObjectKey) => boolean) | undefined;
@@ -36,7 +35,7 @@ export interface Written {
   readonly predecessors: ReadonlyMap<ObjectKey, readonly Wait[]>;
   readonly readiness: ChildReadiness;
   /** The children, with what this pass has written. */
-  readonly live: ReadonlyMap<ObjectKey, KubernetesObject>;
+  readonly live: LiveObjects;
   /** What to record about the children that are in their wanted state. */
   readonly entries: ReadonlyMap<ObjectKey, ChildEntry>;
   /** The children whose change is left to a later pass. */
@@ -68,7 +67,7 @@ export async function writeChildren(
   const predecessors = await findPredecessors(plan, context);
   const readiness = new ChildReadiness(context, readinessRulesOf(context.revision.code));
   const [live, problems] = [new Map(plan.live), [...plan.problems]];
-  const given = { plan, awaitsHook, predecessors, readiness, live, problems };
+  const given = { context, plan, awaitsHook, predecessors, readiness, live, problems };
   const writing: Writing = { ...given, entries: new Map(), deferred: new Set(), leaving: [] };
   const byKey = new Map(plan.changes.map((change) => [change.target.key, change]));
   const errors: unknown[] = [];
@@ -79,7 +78,7 @@ export async function writeChildren(
     await workAlong(items, needsOf, context.concurrency, async ({ key }) => {
       const change = byKey.get(key);
       if (change === undefined) return;
-      await writeChild(change, writing, context).catch((error: unknown) => {
+      await writeChild(change, writing).catch((error: unknown) => {
         const isAnswer = ApiStatusError.isApiStatusError(error) || faultOf(error) !== undefined;
         if (!isAnswer || isRetriedSilently(error)) errors.push(error);
         else problems.push({ is: "refused", target: change.target, error });
@@ -93,9 +92,9 @@ export async function writeChildren(
   return writing;
 }
 
-function factsOf(change: Change, writing: Writing, context: PassContext): WriteFacts {
+function factsOf(change: Change, writing: Writing): WriteFacts {
   const [{ action }, { key }] = [change, change.target];
-  const { plan, awaitsHook, predecessors, readiness, problems, deferred } = writing;
+  const { plan, awaitsHook, predecessors, readiness, problems, deferred, context } = writing;
   const uses = plan.order.uses(key).filter((other) => deferred.has(other));
   const isRefused = (other: ObjectKey): boolean => problems.some(({ target }) => target.key === other);
   return {
@@ -107,9 +106,10 @@ function factsOf(change: Change, writing: Writing, context: PassContext): WriteF
   };
 }
 
-async function writeChild(change: Change, writing: Writing, context: PassContext): Promise<void> {
+async function writeChild(change: Change, writing: Writing): Promise<void> {
   const { key, ref, body } = change.target;
-  const [{ plan, deferred, entries, readiness }, { parent, kind, client, host, signal }] = [writing, context];
+  const { plan, deferred, entries, readiness, context } = writing;
+  const { parent, kind, client, host, signal } = context;
   const [{ fieldManager: manager }, present, previous] = [parent, plan.live.get(key), plan.entries.get(key)];
   const settle = (live: KubernetesObject): void => {
     const entry = entryAfter(change, live, previous, manager);
@@ -123,7 +123,7 @@ async function writeChild(change: Change, writing: Writing, context: PassContext
     return readiness.excuse(key);
   }
   deferred.add(key);
-  if (change.action === "blocked" || !mayWrite(factsOf(change, writing, context))) return;
+  if (change.action === "blocked" || !mayWrite(factsOf(change, writing))) return;
   // A successor is created by a later pass, which the deletion of its predecessor triggers.
   if (change.action === "recreate") {
     await confirmUndeleted(parent.object, kind); // an orphan would get no successor
@@ -160,9 +160,6 @@ async function markIndirectEdit(child: KubernetesObject, { options, state }: Run
   const { childClient, signal } = options;
   if ((await definitionOf(child, state.kinds, options)) === undefined) return;
   const { generation = 0, annotations } = child.metadata;
-  const value = { ...annotations, [indirectAnnotation]: String(generation + 1) };
-  await childClient.patch(refOf(child), metadataPatch(child, { annotations: value }), {
-    fieldManager: controllerManager,
-    signal,
-  });
+  const patch = metadataPatch(child, { annotations: { ...annotations, [indirectAnnotation]: String(generation + 1) } });
+  await childClient.patch(refOf(child), patch, { fieldManager: controllerManager, signal });
 }

@@ -1,11 +1,11 @@
-import { CachedClient, type ControllerHost, hostWithTimers, type InformerStore } from "@slipway/controller";
+import { CachedClient, type ControllerHost, type InformerStore } from "@slipway/controller";
 import type { Parent } from "@slipway/deploy/engine";
-import type { ApiResource, KubeClient, KubernetesObject } from "@slipway/objects";
+import type { ApiResource, JsonPatchOperation, KubeClient, KubernetesObject, ObjectRef } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
 import { parseStructuralSchema, type StructuralSchema } from "@slipway/objects/schema";
 import { hashOf } from "../../../definition/hash.ts";
 import { authorStatusSchema, type ServedInstances, servedBy } from "../../../definition/instance-crd.ts";
-import type { KindDefinition } from "../../../definition/kind-definition.ts";
+import { type KindDefinition, progressDeadlineSecondsOf } from "../../../definition/kind-definition.ts";
 import { controllerManager, kindLabel } from "../../../definition/names.ts";
 import type { Renderer } from "../../../render/renderer.ts";
 import { ChildCache, type ChildListener, packChild } from "./child-cache.ts";
@@ -111,6 +111,11 @@ export class RunningKind implements AsyncDisposable {
     return this.state.definition.metadata.name ?? "";
   }
 
+  /** How long an instance may wait before it is stalled. */
+  get deadlineMs(): number {
+    return progressDeadlineSecondsOf(this.state.definition.spec.rollout) * 1000;
+  }
+
   get #watchFailure(): WatchFailure | undefined {
     return watchFailureOf(this.name, this.#instanceStore) ?? this.children.failure ?? this.lookups.failure;
   }
@@ -152,6 +157,21 @@ export class RunningKind implements AsyncDisposable {
     await this.#cluster.recordEvent(about, { type, reason, message, component: controllerManager });
   }
 
+  /** Reads a child from the cluster instead of the cache. */
+  readChild(ref: ObjectRef): Promise<KubernetesObject | undefined> {
+    return this.options.childClient.get(ref, { signal: this.options.signal });
+  }
+
+  /** Patches a child, and caches the answer. */
+  async patchChild(ref: ObjectRef, patch: readonly JsonPatchOperation[], manager: string): Promise<KubernetesObject> {
+    const written = await this.options.childClient.patch(ref, patch, {
+      fieldManager: manager,
+      signal: this.options.signal,
+    });
+    this.children.wrote(written);
+    return written;
+  }
+
   /** Reads the objects of these instances from the cluster instead of the cache. */
   listObjectsOf(parents: readonly Parent[]): Promise<readonly KubernetesObject[]> {
     const resources = servedAmong(this.state.definition.spec.creates, this.state.kinds);
@@ -175,24 +195,4 @@ export function watchedBy({ definition: { metadata, spec }, crd, kinds }: KindSt
     servedAmong(names, kinds).map((each) => `${resourceName(each)}/${each.version}`),
   );
   return JSON.stringify([metadata.uid, crd.metadata.uid, servedBy(crd).kind, resources, spec.fixedReads]);
-}
-
-/** Watches a kind with a user's rights, for a preview. Resolves once the watches are complete, have failed or are aborted. */
-export async function openKind(
-  state: KindState,
-  options: Omit<KindOptions, "childClient" | "host">,
-  onListed?: () => void,
-): Promise<RunningKind> {
-  const host = hostWithTimers({ now: () => new Date(), logError: () => {} });
-  let onState = (): void => {};
-  const listener = { changed() {}, lookupChanged() {}, stateChanged: () => onState() };
-  const kind = new RunningKind(state, { ...options, childClient: options.client, host }, listener);
-  kind.instances.onChange(() => kind.isListing && onListed?.());
-  await new Promise<void>((resolve) => {
-    onState = () => void ((options.signal.aborted || !kind.isListing) && resolve());
-    // The kind's own signal ends with it, so a plan of many kinds leaves no listeners behind.
-    kind.options.signal.addEventListener("abort", onState, { once: true });
-    onState();
-  });
-  return kind;
 }

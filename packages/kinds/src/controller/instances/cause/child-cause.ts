@@ -1,11 +1,9 @@
 /** A change that a hook or a dependency has put off keeps the cause of the pass that asked for it, in its child's record. */
 
 import type { ChildRecord } from "@slipway/deploy/engine";
-import type { KubernetesObject, ObjectKey } from "@slipway/objects";
-import { formatJson } from "@slipway/objects";
+import { formatJson, type KubernetesObject, type ObjectKey } from "@slipway/objects";
 import { hashOf } from "../../../definition/hash.ts";
-import type { Cause, Direction } from "./pass-cause.ts";
-import { isAskedFor, isByTenantAlone } from "./pass-cause.ts";
+import { type Cause, type Direction, isAskedFor, isByTenantAlone } from "./pass-cause.ts";
 
 export interface ChildCause {
   /** Whether a tenant's edit alone has asked for the change, which may then delete data. */

@@ -1,8 +1,7 @@
 /** Short hashes by which a record tells whether an input is the same as before. */
 
 import { sha256 } from "@slipway/deploy/engine";
-import type { JsonValue } from "@slipway/objects";
-import { byCodeUnit, formatJson, sortMembers } from "@slipway/objects";
+import { byCodeUnit, formatJson, type JsonValue, sortMembers } from "@slipway/objects";
 
 /** The hash is short, so that it cannot identify a strong secret. */
 export function digestOf(value: JsonValue): string {

@@ -6,11 +6,9 @@ import { recordedChildren } from "../../../record/children.ts";
 import { revisionChangeOf, specHashOf } from "../../../record/revision-change.ts";
 import { storedHooksOf } from "../../../record/stored-hooks.ts";
 import { mayVary } from "../../../render/read-record.ts";
-import type { RevisionHistory } from "../../../rollout-model/blame.ts";
-import { isBroken, isUnproven } from "../../../rollout-model/blame.ts";
+import { isBroken, isUnproven, type RevisionHistory } from "../../../rollout-model/blame.ts";
 import { rolloutInstanceOf } from "../../../rollout-model/instance.ts";
-import type { KindRollout } from "../../../rollout-model/phase.ts";
-import { rolloutOf } from "../../../rollout-model/phase.ts";
+import { type KindRollout, rolloutOf } from "../../../rollout-model/phase.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import { digestOf } from "./digests.ts";
 

@@ -20,13 +20,9 @@ export async function announceDeletion(
 ): Promise<void> {
   const { childClient, signal } = kind.options;
   if (data === undefined) return;
+  const how = { dryRun: true, propagationPolicy: "Background", preconditions: { uid: child.metadata.uid } } as const;
   try {
-    await childClient.delete(refOf(child), {
-      dryRun: true,
-      propagationPolicy: "Background",
-      preconditions: { uid: child.metadata.uid },
-      signal,
-    });
+    await childClient.delete(refOf(child), { ...how, signal });
   } catch (error) {
     if (hasReason(error, "NotFound")) return;
     throw error;

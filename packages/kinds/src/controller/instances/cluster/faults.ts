@@ -1,9 +1,7 @@
 /** Sorts the errors of requests: what is retried, what may pass by itself, and what is an answer. */
 
-import type { Reader } from "@slipway/deploy/engine";
-import { judge } from "@slipway/deploy/engine";
-import type { KubeClient } from "@slipway/objects";
-import { ApiStatusError } from "@slipway/objects";
+import { judge, type Reader } from "@slipway/deploy/engine";
+import { ApiStatusError, type KubeClient } from "@slipway/objects";
 import { exceedsQuota, hasStatusCode, isDenial } from "@slipway/objects/facts";
 
 /**

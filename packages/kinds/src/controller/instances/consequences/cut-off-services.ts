@@ -2,7 +2,6 @@
 
 import type { Change } from "@slipway/deploy";
 import type { ChildRecord } from "@slipway/deploy/engine";
-import type { ObjectKey } from "@slipway/objects";
 import {
   builtInScope,
   formatReference,
@@ -16,6 +15,7 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isService, keyOf, podTemplatePath } from "@slipway/objects/facts";
+import type { LiveObjects } from "../../../record/children.ts";
 import { activePodsIn, isPodOf, type PodReader } from "../workloads/pods.ts";
 
 /** What a Service can ask of a pod: each label as `key=value`, and each declared port as `TCP:http` and `TCP:8080`. */
@@ -30,7 +30,7 @@ export interface CutOff {
 interface Planned {
   readonly changes: readonly Change[];
   readonly dropped: readonly { readonly live: KubernetesObject; readonly prune: ChildRecord["prune"] }[];
-  readonly live: ReadonlyMap<ObjectKey, KubernetesObject>;
+  readonly live: LiveObjects;
 }
 
 export async function findCutOffServices(plan: Planned, options: PodReader): Promise<readonly CutOff[]> {

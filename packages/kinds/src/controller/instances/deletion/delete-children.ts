@@ -3,7 +3,7 @@ import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isBeyondNamespace, isOwnedBy, keyOf, runsToEnd } from "@slipway/objects/facts";
 import { indexChildren, recordedChildren } from "../../../record/children.ts";
-import type { Finding } from "../../../record/findings.ts";
+import type { Finding, Findings } from "../../../record/findings.ts";
 import { runOf } from "../../../record/hook-run.ts";
 import { isManagedBy } from "../../../record/owners.ts";
 import type { InstancePass } from "../instance-pass.ts";
@@ -30,10 +30,7 @@ export function nextToDelete(objects: readonly KubernetesObject[], parent: Paren
 }
 
 /** Takes one step in deleting these objects of a deleted instance, and returns what that waits for. */
-export async function deleteChildren(
-  objects: readonly KubernetesObject[],
-  pass: InstancePass,
-): Promise<readonly Finding[]> {
+export async function deleteChildren(objects: readonly KubernetesObject[], pass: InstancePass): Promise<Findings> {
   const { childClient, signal } = pass.kind.options;
   const going = nextToDelete(objects, pass.parent);
   for (const ref of going.filter(({ metadata }) => !metadata.deletionTimestamp).map(refOf)) {

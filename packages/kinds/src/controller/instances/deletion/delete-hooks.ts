@@ -208,10 +208,15 @@ export class DeletionHooks {
     if ("state" in rendered) return rendered.message;
     const lacking = rendered.needs ?? rendered.unserved;
     if (lacking !== undefined) return lacking;
-    const occasion = { reader: this.#pass.reader(), deleted: memory.deletedJobs, waitedMs: diagnosisMs };
+    const occasion = {
+      reader: this.#pass.reader(),
+      deleted: memory.deletedJobs,
+      waitedMs: diagnosisMs,
+      writer: this.#writer,
+    };
     const context = createContext(request, rendered, kind, occasion);
     try {
-      const runner = new HookRunner(this.#store, turnOfHooks(this.#writer, context), context);
+      const runner = new HookRunner(this.#store, turnOfHooks(context), context);
       return { ...planDeleteHooks(context), runner, context, objects };
     } catch (error) {
       if (!SlipwayError.isSlipwayError(error)) throw error;

@@ -1,4 +1,5 @@
 /** The pass over a deleted instance: it finds the mode, runs the hooks around the children's deletion, and lets the instance go. */
+
 import { hasReason } from "@slipway/controller";
 import { hasDeleteHooks, hooksFinalizer, refOfChild } from "@slipway/deploy/engine";
 import { formatReference, type KubernetesObject, type ObjectRef } from "@slipway/objects";
@@ -6,7 +7,7 @@ import { refOf } from "@slipway/objects/cluster";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { listSome } from "../../../definition/names.ts";
 import { recordedChildren } from "../../../record/children.ts";
-import type { Finding } from "../../../record/findings.ts";
+import type { Findings } from "../../../record/findings.ts";
 import { hasSecondOwner } from "../../../record/second-owner.ts";
 import { resourceOf, servedAmong } from "../cache/resources.ts";
 import { faultOf } from "../cluster/faults.ts";
@@ -27,10 +28,7 @@ export const childrenFinalizer = "slipway/children";
 const noFinalizers = { [childrenFinalizer]: false, [hooksFinalizer]: false };
 
 /** Returns what the deletion waits for, or `undefined` if there is nothing to report. */
-export async function finalizeInstance(
-  pass: InstancePass,
-  secrets: SecretValues,
-): Promise<readonly Finding[] | undefined> {
+export async function finalizeInstance(pass: InstancePass, secrets: SecretValues): Promise<Findings | undefined> {
   const { instance, deletion, memory, kind } = pass;
   if (!instance.metadata.finalizers?.includes(childrenFinalizer) && !hasDeleteHooks(instance)) return undefined;
   if (deletion === undefined) return undefined; // the answer to a write is ahead of the watch, which causes another pass

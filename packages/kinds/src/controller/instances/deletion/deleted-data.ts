@@ -60,8 +60,7 @@ function findDataToAnnounce(
 
 /** Reads the child again if it can, because the cache may not show yet that it has lost its owner. */
 async function isOrphaned(child: KubernetesObject, instance: KubernetesObject, kind: RunningKind): Promise<boolean> {
-  const { childClient, signal } = kind.options;
-  const live = await childClient.get(refOf(child), { signal }).catch(() => child);
+  const live = await kind.readChild(refOf(child)).catch(() => child);
   return live !== undefined && live.metadata.uid === child.metadata.uid && !isOwnedOnlyBy(instance, live);
 }
 

@@ -10,7 +10,7 @@ import { listsAll } from "../render/extent.ts";
 import { childrenFinalizer } from "./delete-instance.ts";
 
 /** Gives an instance the anchor and the finalizers that its deletion will need. Call it before the children are written. */
-export async function prepareDeletion(writer: InstanceWriter, { cached, rendered, kind }: PassContext): Promise<void> {
+export async function prepareDeletion({ cached, rendered, writer, kind }: PassContext): Promise<void> {
   const bodies = rendered.children.map(({ value }) => value.toJSON() as KubernetesObject); // the render has checked them
   const hasOwnHooks = bodies.some((body) => eventsOf(body).some((event) => event.endsWith("-delete")));
   const hasHooks = hasOwnHooks || cached.some(hasDeleteHooks);

@@ -88,7 +88,7 @@ async function collect(
   const errors: unknown[] = [];
   for (const ref of owned.map(refOf)) {
     try {
-      const live = await childClient.get(ref, { signal });
+      const live = await kind.readChild(ref);
       if (live === undefined || secondOwnedFor(live) !== instance.metadata.uid || live.metadata.deletionTimestamp)
         continue;
       if (isKept(live) || survivingOwners(live).length > 0) {

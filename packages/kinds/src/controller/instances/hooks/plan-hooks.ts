@@ -2,25 +2,16 @@
 
 import type { Change, Target } from "@slipway/deploy";
 import { isKept, stepsOf, stepsOfRun } from "@slipway/deploy/engine";
-import {
-  formatObjectKey,
-  isJsonObject,
-  type KubernetesObject,
-  numberAt,
-  type ObjectKey,
-  type ObjectRef,
-} from "@slipway/objects";
-import { deletePoliciesOf, eventsOf, hasStatusCode, isForUpgrade, isHook } from "@slipway/objects/facts";
+import { isJsonObject, type KubernetesObject, type ObjectKey, type ObjectRef } from "@slipway/objects";
+import { eventsOf, hasStatusCode, isForUpgrade, isHook } from "@slipway/objects/facts";
 import { type HookRecord, recordFor, takenIn } from "../../../record/hook-record.ts";
 import { storedHooksOf } from "../../../record/stored-hooks.ts";
 import { digestOf, digestOfAll } from "../cause/digests.ts";
 import { digestOfSettings, isAskedFor } from "../cause/pass-cause.ts";
-import { ifForbidden } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { isProvisional } from "../render/extent.ts";
-import type { RefusalFinding } from "../status/refusals.ts";
-import { findingOfRefusal, foreignAmong } from "../status/refusals.ts";
+import { findingOfRefusal, foreignAmong, type RefusalFinding } from "../status/refusals.ts";
 import { preparePass } from "../targets.ts";
 import { type DueHook, isAwaited, withRunIds } from "./hook-ids.ts";
 import { childrenNamedBy } from "./hook-needs.ts";
@@ -106,24 +97,6 @@ export function previewHooks(plan: PassPlan, context: PassContext): readonly Hoo
   if (plan.hooks.length === 0) return [];
   const { record, due } = planHooks(storedHooksOf(context.parent.object).record, plan, context);
   return due.filter(({ id }) => !record.done.includes(id)).map(({ event, target }) => ({ event, ref: target.ref }));
-}
-
-/** The free names that these hooks would take for good. An object that is removed after its run leaves its name to other instances. */
-export async function findNewHookNames(
-  due: readonly HookPreview[],
-  { hooks, live }: PassPlan,
-  { client, signal }: PassContext,
-): Promise<readonly ObjectRef[]> {
-  const lasting = hooks
-    .filter(({ key }) => !live.has(key) && due.some(({ ref }) => formatObjectKey(ref) === key))
-    .filter(({ body }) => !deletePoliciesOf(body).includes("hook-succeeded"))
-    .filter(({ body }) => numberAt(body, "spec", "ttlSecondsAfterFinished") === undefined)
-    .map(({ ref }) => ref);
-  const found = await Promise.all(
-    lasting.map((ref) => client.get(ref, { signal }).catch(ifForbidden(() => undefined))),
-  );
-  // If a name is taken already, the clash is older than the revision, and must not stop its rollout.
-  return found.every((each) => each === undefined) ? lasting : [];
 }
 
 /** Dry-runs hooks, so that an invalid backup is found before the day of a deletion. */

@@ -13,7 +13,7 @@ import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { isProvisional } from "../render/extent.ts";
 import { foreignAmong } from "../status/refusals.ts";
-import { deadlineOf, deadlockMs } from "../timing.ts";
+import { deadlockMs } from "../timing.ts";
 import { type DueHook, isAwaited } from "./hook-ids.ts";
 import { childrenNamedBy, isNamedByChild } from "./hook-needs.ts";
 import { HookRunner, type Turn } from "./hook-runner.ts";
@@ -108,7 +108,7 @@ async function advance(hooks: PassHooks, judged: Judged, context: PassContext): 
     const next = runner.pending(post).find(waitsForChildren);
     // A custom resource often needs minutes, which is no sign that it waits for the hook.
     const patienceMs = waitingFor?.live?.apiVersion.includes(".") ? Infinity : deadlockMs;
-    const isStuck = waitingFor?.hasFailed || waitedMs >= Math.min(patienceMs, deadlineOf(kind.state.definition));
+    const isStuck = waitingFor?.hasFailed || waitedMs >= Math.min(patienceMs, kind.deadlineMs);
     return next && isStuck ? [{ reason: "HookAwaitsChildren", event: next.event, child: next.target.ref }] : [];
   }
   if (after !== "done") return [findingOfHook(after, parent.object)];

@@ -7,7 +7,7 @@ import { decodedDataOf } from "@slipway/objects/secrets";
 import { instanceLabel, seededAnnotation } from "../../../definition/names.ts";
 import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";
 import { adoptionPatch, asAdopted, isMarkedFor } from "../../../record/adoption-marks.ts";
-import type { Finding } from "../../../record/findings.ts";
+import type { Findings } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
 import { resourceOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
@@ -103,9 +103,8 @@ export async function planAdoption(
 }
 
 /** Makes the objects that are marked for the instance its children. The pass that this causes applies them. */
-export async function adoptChildren(context: PassContext): Promise<readonly Finding[]> {
+export async function adoptChildren(context: PassContext): Promise<Findings> {
   const { parent, revision, cached, secrets, applied, onRead, kind, reader } = context;
-  const { childClient, signal } = kind.options;
   const mayAdopt = (live: KubernetesObject): boolean => isMarkedFor(live, parent);
   const plan = await planAdoption({ parent, revision, cached, secrets, applied, onRead }, kind, { reader, mayAdopt });
   if ("state" in plan) return [findingOf(plan)];
@@ -120,10 +119,7 @@ export async function adoptChildren(context: PassContext): Promise<readonly Find
   const secret = await saveSecret(parent, plan.secret, valuesOf(plan.seeds), kind);
   // Also without seeds: a cache that lacks those of `slipway kinds adopt` would replace the passwords.
   if (secret !== undefined) kind.children.wrote(secret);
-  for (const live of marked) {
-    const options = { fieldManager: parent.fieldManager, signal };
-    kind.children.wrote(await childClient.patch(refOf(live), adoptionPatch(live, parent), options));
-  }
+  for (const live of marked) await kind.patchChild(refOf(live), adoptionPatch(live, parent), parent.fieldManager);
   return marked.length === 0
     ? [{ reason: "Waiting", message: "the objects to take over have changed" }]
     : marked.map((live) => ({ reason: "Adopting", child: refOf(live) }));
@@ -134,8 +130,8 @@ export function valuesOf(seeds: readonly Seed[]): Readonly<Record<string, string
 }
 
 /** A name that fits into no request is left to the plan, which says why. */
-async function read(ref: ObjectRef, { options }: RunningKind): Promise<KubernetesObject | undefined> {
-  return /^[^/%]+$/.test(ref.name) ? options.childClient.get(ref, { signal: options.signal }) : undefined;
+async function read(ref: ObjectRef, kind: RunningKind): Promise<KubernetesObject | undefined> {
+  return /^[^/%]+$/.test(ref.name) ? kind.readChild(ref) : undefined;
 }
 
 /** The child with the namespace that the pass will give it. */

@@ -13,7 +13,6 @@ import type { Written } from "../apply/write-children.ts";
 import { resourceNameOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { ancestorsOf } from "../cluster/ancestors.ts";
-import type { PassContext } from "../context.ts";
 
 /**
  * Takes over the objects that an instance above `parent` no longer renders. Its next apply replaces their labels and owner.
@@ -42,18 +41,14 @@ export async function takeFromAbove(
 }
 
 /** Whether an instance below `parent` may still take over a child that `parent` has dropped, or has just done so. */
-export async function mayMoveDown(
-  child: KubernetesObject,
-  { plan: { targets }, readiness }: Written,
-  { parent, kind }: PassContext,
-): Promise<boolean> {
-  const { childClient, signal } = kind.options;
+export async function mayMoveDown(child: KubernetesObject, { plan, readiness, context }: Written): Promise<boolean> {
+  const [{ targets }, { parent, kind }] = [plan, context];
   const resource = resourceNameOf(refOf(child), kind.state.kinds);
   const mayCreate = async (some: readonly Target[]): Promise<boolean> => (await createdBelow(some, kind)).has(resource);
   if (!(await mayCreate(targets))) return false;
   if (await mayCreate(targets.filter(({ key }) => !readiness.isReady(key)))) return true;
   // The cache may show the ready instance before it shows the child's new owner.
-  const live = await childClient.get(refOf(child), { signal });
+  const live = await kind.readChild(refOf(child));
   return live !== undefined && !isManagedBy(parent, live);
 }
 

@@ -1,11 +1,12 @@
 /** Writes the second owner. It is no part of an applied body, so it causes no upgrade, and needs no render. */
+
 import { hasReason, isLostRace } from "@slipway/controller";
 import { hasDeleteHooks, type Parent } from "@slipway/deploy/engine";
 import { ApiStatusError, jsonEquals, type KubernetesObject, type OwnerReference } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isOwnedBy, metadataPatch } from "@slipway/objects/facts";
 import { formatKey } from "../../../definition/names.ts";
-import type { Finding } from "../../../record/findings.ts";
+import type { Findings } from "../../../record/findings.ts";
 import { hasSecondOwner, secondOwnerManagerOf } from "../../../record/second-owner.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { isRefusal } from "../cluster/faults.ts";
@@ -25,7 +26,7 @@ export async function settleSecondOwner(
   { object: instance, ...marks }: Parent,
   objects: Iterable<KubernetesObject>,
   kind: RunningKind,
-): Promise<readonly Finding[]> {
+): Promise<Findings> {
   const latest = kind.instances.get(formatKey(instance.metadata));
   if (latest === undefined || kind.failure !== undefined) return [];
   if (latest.metadata.uid !== instance.metadata.uid || latest.metadata.deletionTimestamp) return [];
@@ -44,7 +45,7 @@ export async function settleSecondOwner(
   }
 }
 
-function findingsOf(message: string | undefined): readonly Finding[] {
+function findingsOf(message: string | undefined): Findings {
   return message === undefined ? [] : [{ reason: "ChildrenNotHeld", message, recheckMs: 60_000 }];
 }
 
@@ -90,18 +91,14 @@ export async function writeOwners(
   kind: RunningKind,
   tries = 5,
 ): Promise<KubernetesObject | undefined> {
-  const { childClient, signal } = kind.options;
   const { uid, ownerReferences } = live.metadata;
-  const operations = metadataPatch(live, { ownerReferences: owners });
+  const patch = metadataPatch(live, { ownerReferences: owners });
   try {
-    const fieldManager = secondOwnerManagerOf(instance, live);
-    const written = await childClient.patch(refOf(live), operations, { fieldManager, signal });
-    kind.children.wrote(written);
-    return written;
+    return await kind.patchChild(refOf(live), patch, secondOwnerManagerOf(instance, live));
   } catch (error) {
     if (hasReason(error, "NotFound")) return undefined;
     // The status of a new workload changes many times in its first second.
-    const now = hasReason(error, "Conflict") && tries > 1 && (await childClient.get(refOf(live), { signal }));
+    const now = hasReason(error, "Conflict") && tries > 1 && (await kind.readChild(refOf(live)));
     if (!now || now.metadata.uid !== uid || !jsonEquals(now.metadata.ownerReferences, ownerReferences)) throw error;
     return writeOwners(now, owners, instance, kind, tries - 1);
   }

@@ -11,13 +11,11 @@ import { claimKind } from "../cache/resources.ts";
 import { isByRevision } from "../cause/pass-cause.ts";
 import { findDataToKeep, withoutClaimTemplates } from "../consequences/find-data.ts";
 import { mayUnmount } from "../consequences/mounts.ts";
-import type { PassedClaims } from "../consequences/passed-claims.ts";
-import { findPassedClaims } from "../consequences/passed-claims.ts";
+import { findPassedClaims, type PassedClaims } from "../consequences/passed-claims.ts";
 import type { PassContext } from "../context.ts";
 import { isProvisional } from "../render/extent.ts";
 import type { PreparedPass } from "../targets.ts";
-import type { DropDecision, DropFacts } from "./prune-rules.ts";
-import { decideDropped } from "./prune-rules.ts";
+import { type DropDecision, type DropFacts, decideDropped } from "./prune-rules.ts";
 
 /** A child that is no longer wanted. */
 export interface Dropped extends Pick<DropDecision, "prune" | "sparesData">, PassedClaims {

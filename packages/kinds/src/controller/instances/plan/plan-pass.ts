@@ -1,8 +1,8 @@
 import type { Change } from "@slipway/deploy";
 import { type Mount, mapBounded, orderTargets, type RecordEntry } from "@slipway/deploy/engine";
-import type { KubernetesObject, ObjectKey } from "@slipway/objects";
+import type { ObjectKey } from "@slipway/objects";
 import { isCompleteJob, isNamespace, keyOf } from "@slipway/objects/facts";
-import { toEntry } from "../../../record/children.ts";
+import { type LiveObjects, toEntry } from "../../../record/children.ts";
 import { faultOf } from "../cluster/faults.ts";
 import { examineMounts } from "../consequences/mounts.ts";
 import type { PassContext } from "../context.ts";
@@ -21,8 +21,7 @@ import {
   refused,
   unlessPostponed,
 } from "./examine-child.ts";
-import type { Dropped } from "./find-dropped.ts";
-import { findDropped } from "./find-dropped.ts";
+import { type Dropped, findDropped } from "./find-dropped.ts";
 import { findRoom } from "./quota-room.ts";
 
 export interface PassPlan extends PreparedPass {
@@ -40,7 +39,7 @@ export interface PassPlan extends PreparedPass {
   /** The mounts that end by a tenant's edit or with consent. */
   readonly unmounted: readonly Mount[];
   readonly drift: readonly Drift[];
-  readonly live: ReadonlyMap<ObjectKey, KubernetesObject>;
+  readonly live: LiveObjects;
   readonly entries: ReadonlyMap<ObjectKey, RecordEntry>;
 }
 

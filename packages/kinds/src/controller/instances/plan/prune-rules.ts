@@ -3,8 +3,7 @@
 import { type ChildRecord, hasPruneConsent, isKept } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectKey } from "@slipway/objects";
 import type { FoundData } from "../../../record/children.ts";
-import type { Cause } from "../cause/pass-cause.ts";
-import { isAskedFor, isByRevision, isByTenantAlone } from "../cause/pass-cause.ts";
+import { type Cause, isAskedFor, isByRevision, isByTenantAlone } from "../cause/pass-cause.ts";
 
 export interface DropFacts {
   readonly live: KubernetesObject;

@@ -4,9 +4,8 @@ import { type ChildRecord, isKept, isKeptByOthers, refOfChild } from "@slipway/d
 import { byCodeUnit, formatObjectKey, formatReference, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { listSome } from "../../../definition/names.ts";
-import type { ChildRecords } from "../../../record/children.ts";
-import { recordedChildren } from "../../../record/children.ts";
-import type { Finding } from "../../../record/findings.ts";
+import { type ChildRecords, recordedChildren } from "../../../record/children.ts";
+import type { Finding, Findings } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
 import { resourceName, resourceOf } from "../cache/resources.ts";
 import type { PassContext } from "../context.ts";
@@ -50,7 +49,7 @@ export function leavesNamespaceOpen(objects: readonly KubernetesObject[]): boole
 }
 
 /** Finds the children that stay although they are not wanted, and those that would outlive the instance. */
-export function findLeftBehind(children: ChildRecords, context: PassContext): readonly Finding[] {
+export function findLeftBehind(children: ChildRecords, context: PassContext): Findings {
   const { parent, rendered, cached } = context;
   const findings: Finding[] = [];
   for (const record of [...children.values(), ...findUnreachable(context)]) {

@@ -15,13 +15,12 @@ import { refOf } from "@slipway/objects/cluster";
 import { groupBy, keyOf } from "@slipway/objects/facts";
 import { instanceLabel } from "../../../definition/names.ts";
 import type { ChildRecords } from "../../../record/children.ts";
-import type { Finding } from "../../../record/findings.ts";
+import type { Finding, Findings } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
 import type { Written } from "../apply/write-children.ts";
 import { claimKind } from "../cache/resources.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import { readClaims } from "../consequences/mounts.ts";
-import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { lastingFindingsOf } from "../status/store-findings.ts";
 import { unwatched } from "../timing.ts";
@@ -38,7 +37,7 @@ function stemOf(claimName = ""): string {
 }
 
 /** Finds the claims among `objects` that nothing will delete, and that nothing in the plan is, makes or mounts. */
-export function leftClaimsAmong(objects: readonly KubernetesObject[], plan: PassPlan): readonly Finding[] {
+export function leftClaimsAmong(objects: readonly KubernetesObject[], plan: PassPlan): Findings {
   const claims = objects.filter(
     ({ kind, metadata }) => kind === claimKind.kind && !metadata.deletionTimestamp && !metadata.ownerReferences?.length,
   );
@@ -53,24 +52,20 @@ export function leftClaimsAmong(objects: readonly KubernetesObject[], plan: Pass
     .flatMap(([key, child]) => (used.has(key) || isMade(child) ? [] : { reason: "ClaimLeftBehind", child }));
 }
 
-export async function findLeftClaims(
-  written: Written,
-  children: ChildRecords,
-  context: PassContext,
-): Promise<readonly Finding[]> {
-  const known = lastingFindingsOf(context.parent.object);
-  if (!context.cause.isWholeRender) return known;
-  const left = await findUnwanted(known, written.plan, children, context);
-  return [...left, ...(await findUnmountedClaims(known, left, written, context))];
+export async function findLeftClaims(written: Written, children: ChildRecords): Promise<Findings> {
+  const { parent, cause } = written.context;
+  const known = lastingFindingsOf(parent.object);
+  if (!cause.isWholeRender) return known;
+  const left = await findUnwanted(known, children, written);
+  return [...left, ...(await findUnmountedClaims(known, left, written))];
 }
 
 /** A claim that has lost its mount is named until it is gone or a server mounts it again, even if it is rendered or a tenant's own. */
 async function findUnmountedClaims(
-  known: readonly Finding[],
-  left: readonly Finding[],
-  { plan, problems }: Written,
-  pass: PassContext,
-): Promise<readonly Finding[]> {
+  known: Findings,
+  left: Findings,
+  { plan, problems, context }: Written,
+): Promise<Findings> {
   const lost = plan.unmounted.filter(({ workload }) => !problems.some(({ target }) => target.key === keyOf(workload)));
   const named = [...known, ...lost.map(findingOfUnmount)].filter((each) => each.reason === "ClaimUnmounted");
   if (named.length === 0) return [];
@@ -83,10 +78,8 @@ async function findUnmountedClaims(
     );
     if (!isBack && !left.some(({ child }) => child && formatObjectKey(child) === key)) open.set(key, finding);
   }
-  const existing = await readClaims(
-    [...open.values()].map(({ child }) => child),
-    pass,
-  );
+  const refs = [...open.values()].map(({ child }) => child);
+  const existing = await readClaims(refs, context);
   const findings = [...open].flatMap(([key, finding]) => (existing.has(key) ? finding : []));
   return findings.length > 0 ? [...findings, unwatched] : [];
 }
@@ -96,12 +89,8 @@ export function findingOfUnmount({ claim, isServed }: Mount): Finding {
 }
 
 /** The claims of a StatefulSet are in no cache, so they are listed once it has gone, and then for as long as one is left. */
-async function findUnwanted(
-  known: readonly Finding[],
-  plan: PassPlan,
-  children: ChildRecords,
-  { parent, cached, recorded, reader, signal }: PassContext,
-): Promise<readonly Finding[]> {
+async function findUnwanted(known: Findings, children: ChildRecords, { plan, context }: Written): Promise<Findings> {
+  const { parent, cached, recorded, reader, signal } = context;
   const gone = [...recorded].filter(([key]) => !children.has(key));
   const sought = [
     ...gone.flatMap(([key, { namespace, claimStems }]) => {

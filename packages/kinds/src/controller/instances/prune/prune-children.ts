@@ -2,18 +2,15 @@ import type { Removal } from "@slipway/deploy";
 import { deleteObject, hasPruneConsent, isKept, judgeRemovals, mapBounded, recordedUid } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubeClient, type ObjectKey } from "@slipway/objects";
 import { actionRecordOf } from "../../../record/action-record.ts";
-import type { ChildRecords } from "../../../record/children.ts";
-import { toChild } from "../../../record/children.ts";
+import { type ChildRecords, toChild } from "../../../record/children.ts";
 import { runOf } from "../../../record/hook-run.ts";
 import type { Judged } from "../apply/await-children.ts";
 import { announceDeletion } from "../cluster/announce-data.ts";
 import { ifForbidden } from "../cluster/faults.ts";
-import type { InstanceWriter } from "../cluster/instance-writer.ts";
 import { findLostData } from "../consequences/find-data.ts";
 import type { PassContext } from "../context.ts";
 import { mayMoveDown } from "../ownership/hand-down.ts";
 import { type Dropped, dropFactsOf, examineDropped } from "../plan/find-dropped.ts";
-import type { PassPlan } from "../plan/plan-pass.ts";
 import { type DropFacts, decideDropped, hadDependents, mayLoseData } from "../plan/prune-rules.ts";
 import { findRoom } from "../plan/quota-room.ts";
 import { isProvisional } from "../render/extent.ts";
@@ -24,37 +21,25 @@ import { waitForPredecessor } from "../workloads/running-jobs.ts";
 import { claimStemsOf } from "./left-claims.ts";
 
 /** Deletes the dropped children that `decideDropped` lets go. Returns the wanted records, and those of the children that stay. */
-export async function pruneChildren(
-  judged: Judged,
-  records: ChildRecords,
-  writer: InstanceWriter,
-  pass: PassContext,
-): Promise<ChildRecords> {
-  const [{ plan }, { recorded, cause, parent, kind, client, signal }, children] = [judged, pass, new Map(records)];
-  if (isProvisional(pass.rendered)) {
+export async function pruneChildren(judged: Judged, records: ChildRecords): Promise<ChildRecords> {
+  const [{ plan, context }, children] = [judged, new Map(records)];
+  const { recorded, cause, parent, kind, client, signal } = context;
+  if (isProvisional(context.rendered)) {
     const pending = cause.isMove && cause.direction !== "forward" && { awaitsUndo: true };
     for (const [key, child] of recorded) if (!children.has(key)) children.set(key, { ...child, ...pending });
     return children;
   }
   const reasons = new Map<ObjectKey, string>();
-  const [wanted, others, room] = [
-    plan.targets.map(({ key }) => recorded.get(key)),
-    stateOfWanted(judged),
-    roomFor(judged, pass),
-  ];
+  const wanted = plan.targets.map(({ key }) => recorded.get(key));
+  const [others, room] = [stateOfWanted(judged), roomFor(judged)];
   for (const child of plan.dropped) {
     const { ref, live, prune, sparesData } = child;
     const key = formatObjectKey(ref);
     const isAwaited = hadDependents(recorded.get(key), wanted);
-    const facts = {
-      ...child,
-      ...dropFactsOf(live, pass),
-      others,
-      hadDependents: isAwaited,
-      makesRoom: room.includes(child),
-    };
-    const isNeeded = decideDropped(facts).goes && (await isStillNeeded(child, judged, writer, pass));
-    const { goes, why, awaitsEmpty, data } = await examineDropped({ ...facts, isNeeded }, pass);
+    const found = { others, hadDependents: isAwaited, makesRoom: room.includes(child) };
+    const facts = { ...child, ...dropFactsOf(live, context), ...found };
+    const isNeeded = decideDropped(facts).goes && (await isStillNeeded(child, judged));
+    const { goes, why, awaitsEmpty, data } = await examineDropped({ ...facts, isNeeded }, context);
     if (goes) reasons.set(key, why);
     const isConsented = mayLoseData(child) || hasPruneConsent(live);
     const holdsData = isConsented ? undefined : data?.isCertain ? data.fact : recorded.get(key)?.holdsData;
@@ -63,7 +48,7 @@ export async function pruneChildren(
     children.set(key, toChild({ ref, uid: recordedUid(live) }, more));
   }
   const due = plan.dropped.filter(({ ref }) => reasons.has(formatObjectKey(ref)));
-  for (const removal of await confirmUnused(due, plan, pass)) {
+  for (const removal of await confirmUnused(due, judged)) {
     const key = formatObjectKey(removal.ref);
     const [record, why = ""] = [children.get(key), reasons.get(key)];
     if (removal.action === "blocked" && record) children.set(key, { ...record, mayHoldData: removal.reason });
@@ -83,47 +68,42 @@ function stateOfWanted({ readiness, problems, waitingFor }: Judged): DropFacts["
 }
 
 /** The dropped children whose deletion lets the refused ones fit into their quota. */
-function roomFor({ plan, problems }: Judged, { kind }: PassContext): readonly Dropped[] {
+function roomFor({ plan, problems, context }: Judged): readonly Dropped[] {
   if (faultAmong(problems) !== "quota") return [];
   const due = plan.dropped.filter(({ prune }) => prune !== "AfterNextChange");
   const missing = problems.map(({ target }) => target.ref);
-  return problems.flatMap((problem) => findRoom(problem, missing, due, kind.state.kinds));
+  return problems.flatMap((problem) => findRoom(problem, missing, due, context.kind.state.kinds));
 }
 
 /** Whether a wanted child may still take the dropped one over, or waits for it to finish. */
-async function isStillNeeded(
-  { live: child, heir }: Dropped,
-  judged: Judged,
-  writer: InstanceWriter,
-  pass: PassContext,
-): Promise<boolean> {
+async function isStillNeeded({ live: child, heir }: Dropped, judged: Judged): Promise<boolean> {
+  const { context } = judged;
   if (heir !== undefined && !judged.live.has(heir) && judged.problems.length === 0) return true;
   if (judged.awaitsHook || [...judged.predecessors.values()].flat().some(({ live }) => live === child)) return true;
-  const run = runOf(child, pass.parent.object);
-  if (run && actionRecordOf(writer.instance)?.runs.some(({ id, state }) => id === run.id && state === "Running"))
+  const run = runOf(child, context.parent.object);
+  if (
+    run &&
+    actionRecordOf(context.writer.instance)?.runs.some(({ id, state }) => id === run.id && state === "Running")
+  )
     return true;
-  if (run && (await waitForPredecessor(child, pass))) return true;
-  return mayMoveDown(child, judged, pass);
+  if (run && (await waitForPredecessor(child, context))) return true;
+  return mayMoveDown(child, judged);
 }
 
 /** Checks in the cluster that no running pod uses the children, and that none has been protected or contains others' objects. */
-async function confirmUnused(
-  due: readonly Dropped[],
-  { targets }: PassPlan,
-  pass: PassContext,
-): Promise<readonly Removal[]> {
+async function confirmUnused(due: readonly Dropped[], { plan, context }: Judged): Promise<readonly Removal[]> {
   if (due.length === 0) return [];
-  const { parent, rendered, kind, client, signal, concurrency } = pass;
-  const used = await findUsedByPods(due, pass);
+  const { parent, rendered, kind, client, signal, concurrency } = context;
+  const used = await findUsedByPods(due, context);
   const unused = due.filter(({ live }) => !used.has(live));
-  const free = (await mapBounded(unused, concurrency, (child) => readAgain(child, pass))).flat();
+  const free = (await mapBounded(unused, concurrency, (child) => readAgain(child, context))).flat();
   return judgeRemovals(free, {
     kinds: kind.state.kinds,
-    set: setOf(pass),
+    set: setOf(context),
     manager: parent.fieldManager,
-    desired: new Map(targets.map(({ key, ref }) => [key, ref])),
+    desired: new Map(plan.targets.map(({ key, ref }) => [key, ref])),
     isDeletion: false,
-    client: rendered.isEarlyBundle ? client : listingVisible(pass),
+    client: rendered.isEarlyBundle ? client : listingVisible(context),
     signal,
   });
 }

@@ -1,7 +1,7 @@
 /** Takes the marks of `action` off a render, so that adding one changes neither a child nor a hook. */
 
 import { byCodeUnit, type Compiled, createValue, type KubernetesObject } from "@slipway/objects";
-import { isHook, isInstance, offeredActionsOf } from "@slipway/objects/facts";
+import { isHook, isInstance } from "@slipway/objects/facts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { definitionOf } from "../cluster/definition-of.ts";
 
@@ -47,16 +47,4 @@ export async function takeActionMarks(
 
 export function actionsIn(marks: readonly ActionMark[] = []): readonly string[] {
   return [...new Set(marks.flatMap(({ actions }) => actions))].sort(byCodeUnit);
-}
-
-/** How the actions of a render differ from those that the instance offers now. */
-export function describeOffers(
-  instance: KubernetesObject,
-  marks: readonly ActionMark[] | undefined,
-): readonly string[] {
-  const [before, after] = [offeredActionsOf(instance), actionsIn(marks)];
-  return [
-    ...after.filter((name) => !before.includes(name)).map((name) => `${name} is new, and runs only on request`),
-    ...before.filter((name) => !after.includes(name)).map((name) => `${name} is no longer offered`),
-  ];
 }

@@ -13,7 +13,7 @@ import { applyDefaults, dropNulls, prune, validate } from "@slipway/objects/sche
 import { decodedDataOf } from "@slipway/objects/secrets";
 import { listSome } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
-import type { Finding } from "../../../record/findings.ts";
+import type { Finding, Findings } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
 import { publicNamesOf } from "../../../render/chart-read.ts";
 import { metadataForRender } from "../../../render/instance-metadata.ts";
@@ -30,8 +30,7 @@ import { judgeChild } from "./allowed-children.ts";
 import type { AppliedReads, ChangedReads } from "./applied-reads.ts";
 import { appliedOutputs, type ChartOutputs, compareOutputs } from "./chart-outputs.ts";
 import { clusterSource } from "./cluster-source.ts";
-import type { Extent } from "./extent.ts";
-import { extentOf, listsAll } from "./extent.ts";
+import { type Extent, extentOf, listsAll } from "./extent.ts";
 import { ruleFrom } from "./ready-when.ts";
 import type { RenderRequest } from "./render-request.ts";
 import { capabilitiesFor } from "./revision-capabilities.ts";
@@ -208,7 +207,7 @@ function withoutDependents(children: readonly Compiled[], absent: Set<Compiled>)
 }
 
 /** Finds the reasons why a render stands for only a part of the children. */
-export function findUnrendered({ rendered }: { readonly rendered: Rendered }): readonly Finding[] {
+export function findUnrendered({ rendered }: { readonly rendered: Rendered }): Findings {
   const findings: Finding[] = rendered.charts?.isPostponed ? [{ reason: "ChartPostponed" }] : [];
   if (rendered.unserved !== undefined) findings.push({ reason: "KindNotServed", message: rendered.unserved });
   if (rendered.needs !== undefined) findings.push({ reason: "ValueNeeded", message: rendered.needs });

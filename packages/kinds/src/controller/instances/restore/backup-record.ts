@@ -1,13 +1,21 @@
 /** Keeps the record of an instance where a backup finds it, and reads it after a restore. */
 
 import { isLostRace } from "@slipway/controller";
-import type { ChildRecord } from "@slipway/deploy/engine";
-import { jobSpecOf } from "@slipway/deploy/engine";
-import type { ApiResource, JsonObject, JsonValue, KubernetesObject } from "@slipway/objects";
-import { groupOf, isJsonObject, objectsAt, textAt } from "@slipway/objects";
-import type { InstanceRecord, RecordedChild } from "../../../record/instance-record.ts";
+import { type ChildRecord, jobSpecOf } from "@slipway/deploy/engine";
+import {
+  type ApiResource,
+  groupOf,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  type KubernetesObject,
+  objectsAt,
+  textAt,
+} from "@slipway/objects";
 import {
   formatInstanceRecord,
+  type InstanceRecord,
+  type RecordedChild,
   recordAnnotation,
   recordedChildOf,
   restoredRecordOf,

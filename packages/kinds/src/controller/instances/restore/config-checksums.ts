@@ -2,17 +2,12 @@
  * The checksum of a workload's configuration covers the name of its namespace, and another formula would restart all pods with an
  * upgrade. So a workload that is restored elsewhere keeps the checksum of its former namespace until its configuration changes.
  */
+
 import type { Target } from "@slipway/deploy";
 import { CONFIG_CHECKSUM, prepare, RESTART_ON_CONFIG_CHANGE, withConfigChecksums } from "@slipway/deploy/engine";
-import {
-  type ApiResource,
-  type Compiled,
-  type JsonObject,
-  type KubernetesObject,
-  type ObjectKey,
-  textAt,
-} from "@slipway/objects";
+import { type ApiResource, type Compiled, type JsonObject, type KubernetesObject, textAt } from "@slipway/objects";
 import { isJob, rollsOut } from "@slipway/objects/facts";
+import type { LiveObjects } from "../../../record/children.ts";
 import { restoredRecordOf } from "../../../record/instance-record.ts";
 
 /** On such a workload: that namespace. It outlasts the restored record, and serves the next restore too. */
@@ -20,7 +15,7 @@ const namespaceAnnotation = "slipway/config-checksum-namespace";
 
 export function withRestoredChecksums(
   targets: readonly Target[],
-  live: ReadonlyMap<ObjectKey, KubernetesObject>,
+  live: LiveObjects,
   instance: KubernetesObject,
 ): readonly Target[] {
   const { name = "", namespace } = instance.metadata;

@@ -38,22 +38,21 @@ export function isRestoredWith(live: KubernetesObject, parent: Parent): boolean 
  * The tool that has restored it holds all its fields, so none could ever leave. That tool is known by holding the parent's
  * labels. Its fields become nobody's: the next apply claims those of the parent, and what others had added stays.
  *
- * @param formerManagers those of the same parent in the namespace of the backup
+ * @param formers the same parent in the namespace of the backup
  */
 export function reclaimPatch(
   live: KubernetesObject,
   parent: Parent,
-  formerManagers: readonly string[],
+  formers: readonly Parent[],
 ): readonly JsonPatchOperation[] | undefined {
-  const { fieldManager: manager, labels } = parent;
   const entries = managedFieldsOf(live);
   const restorers = labelManagersOf(live, parent);
   if (restorers.length === 0 && entries.length > 0 && hasLabelsOf(parent, live)) return undefined;
-  const applied = [manager, ...formerManagers].flatMap((name) => appliedBy(live, name) ?? []);
+  const applied = [parent, ...formers].flatMap(({ fieldManager }) => appliedBy(live, fieldManager) ?? []);
   const own = appliedEntryOf(parent, live, applied[0], fieldsOf(applied));
   const others = entries.filter((entry) => !restorers.includes(entry) && !applied.includes(entry));
   const managedFields = [own, ...others, ...restorers.flatMap(withOnlyRecord)];
-  return metadataPatch(live, { labels: { ...live.metadata.labels, ...labels }, managedFields });
+  return metadataPatch(live, { labels: { ...live.metadata.labels, ...parent.labels }, managedFields });
 }
 
 /** The tool stays the manager of a nested instance's record, so that {@link isRestoredWith} still knows that instance's children. */

@@ -2,8 +2,7 @@
 
 import { isLostRace } from "@slipway/controller";
 import type { Parent } from "@slipway/deploy/engine";
-import type { KubernetesObject } from "@slipway/objects";
-import { jsonEquals, memberAt, textMapAt } from "@slipway/objects";
+import { jsonEquals, type KubernetesObject, memberAt, textMapAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { controllerManager, secretLabel } from "../../../definition/names.ts";
 import { withInstanceId } from "../../../record/parent.ts";
@@ -41,7 +40,7 @@ export function findFormerSecret(parent: Parent, kind: RunningKind): KubernetesO
 export async function inheritSecret(parent: Parent, kind: RunningKind): Promise<KubernetesObject | undefined> {
   const former = findFormerSecret(parent, kind);
   const { childClient, signal } = kind.options;
-  if (former === undefined || (await childClient.get(secretRefOf(parent), { signal })) !== undefined) return undefined;
+  if (former === undefined || (await kind.readChild(secretRefOf(parent))) !== undefined) return undefined;
   const copy = { ...secretWith(parent, {}), data: textMapAt(former, "data") };
   const created = await childClient.create(copy, { fieldManager: controllerManager, signal });
   kind.children.wrote(created);

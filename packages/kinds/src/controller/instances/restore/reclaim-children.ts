@@ -29,20 +29,14 @@ export async function reclaimChildren(
   rendered: readonly Compiled[],
   kind: RunningKind,
 ): Promise<readonly KubernetesObject[]> {
-  const { object: instance, fieldManager } = parent;
-  const { childClient, signal } = kind.options;
-  const formerSecret = findFormerSecret(parent, kind);
-  const formers = formerParentsOf(parent, formerSecret, kind);
-  const formerManagers = formers.map((former) => former.fieldManager);
+  const { object: instance } = parent;
+  const { formerSecret, formers, labelled } = findRestored(parent, kind);
   const recorded = objectsAt(instance, "status", "children");
   const uids = new Set(recorded.map((child) => textAt(child, "uid").slice(0, 8)));
-  const patches = labelledFor(parent, formers, kind)
+  const patches = labelled
     // A server that tracks no managers would otherwise get this patch in every pass.
     .filter(({ metadata }) => metadata.managedFields !== undefined || !uids.has(metadata.uid?.slice(0, 8) ?? ""))
-    .flatMap((live) => {
-      const patch = reclaimPatch(live, parent, formerManagers);
-      return patch === undefined ? [] : [{ live, patch }];
-    });
+    .flatMap((live) => [reclaimPatch(live, parent, formers)].flatMap((patch) => (patch ? { live, patch } : [])));
   const placesOf = (children: readonly JsonValue[]): ReadonlySet<string> =>
     new Set(children.map((child) => placeOf(instance, child)));
   const wanted = placesOf(patches.length === 0 ? [] : rendered.map(({ value }) => value.toJSON()));
@@ -54,11 +48,8 @@ export async function reclaimChildren(
     return listed.has(place) && (isManagedBy(parent, live) || isRestoredWith(live, parent));
   };
   const changed: KubernetesObject[] = [];
-  for (const { live, patch } of patches.filter((each) => isOwn(each.live))) {
-    const written = await childClient.patch(refOf(live), patch, { fieldManager, signal });
-    kind.children.wrote(written);
-    changed.push(written);
-  }
+  for (const { live, patch } of patches.filter((each) => isOwn(each.live)))
+    changed.push(await kind.patchChild(refOf(live), patch, parent.fieldManager));
   if (formerSecret !== undefined) await dropFormerSecret(parent, formerSecret, kind);
   return changed;
 }
@@ -75,57 +66,46 @@ export async function ownRestoredChildren(parent: Parent, kind: RunningKind): Pr
   const { childClient, signal } = kind.options;
   const record = restoredRecordOf(instance);
   if (record === undefined || kind.failure !== undefined) return false;
-  const formers = formerParentsOf(parent, findFormerSecret(parent, kind), kind);
+  const { formers, labelled } = findRestored(parent, kind);
   const listed = new Set(record.children.map((child) => placeOf(instance, child)));
   const isOwn = (live: KubernetesObject): boolean =>
     [parent, ...formers].some((each) => isManagedBy(each, live)) ||
     (listed.has(placeOf(instance, live)) && isRestoredWith(live, parent));
-  const formerManagers = formers.map((former) => former.fieldManager);
   let isRefused = false;
-  const unlessRefused = async (write: Promise<KubernetesObject>): Promise<KubernetesObject | undefined> => {
-    try {
-      const written = await write;
-      kind.children.wrote(written);
-      return written;
-    } catch (error) {
-      if (!isRefusal(error)) throw error;
-      isRefused = true;
-      return undefined;
-    }
+  const noteRefusal = (error: unknown): undefined => {
+    if (!isRefusal(error)) throw error;
+    isRefused = true;
   };
-  for (const found of labelledFor(parent, formers, kind).filter(isOwn)) {
-    const patch = hasLabelsOf(parent, found) ? undefined : reclaimPatch(found, parent, formerManagers);
-    const relabelled = patch && (await unlessRefused(childClient.patch(refOf(found), patch, { fieldManager, signal })));
-    const live = relabelled ?? found;
+  for (const found of labelled.filter(isOwn)) {
+    const patch = hasLabelsOf(parent, found) ? undefined : reclaimPatch(found, parent, formers);
+    const live = (patch && (await kind.patchChild(refOf(found), patch, fieldManager).catch(noteRefusal))) ?? found;
     if (!lacksOwner(live, parent)) continue;
     // An orphaned child lacks its owner too, and the cache may not show yet that the instance is deleted.
     if (await isDeleted(instance, kind)) break;
     // A restored second owner has the uid of another cluster's CRD.
     const singlyOwned = { ...live, metadata: { ...live.metadata, ownerReferences: ordinaryOwnersOf(live) } };
-    await unlessRefused(giveOwner(singlyOwned, parent, childClient, { signal }));
+    await giveOwner(singlyOwned, parent, childClient, { signal }).then((it) => kind.children.wrote(it), noteRefusal);
   }
   return isRefused;
 }
 
-/** The objects with the labels that the instance has, or had before the restore. */
-function labelledFor(parent: Parent, formers: readonly Parent[], kind: RunningKind): readonly KubernetesObject[] {
-  // A cluster-scoped child with a former id still belongs to the original, in its own namespace.
-  return [parent, ...formers]
-    .flatMap((each) => kind.children.of(each).filter(({ metadata }) => each === parent || metadata.namespace))
-    .filter(({ metadata }) => metadata.labels?.[instanceLabel] !== undefined && !metadata.deletionTimestamp);
+interface Restored {
+  readonly formerSecret: KubernetesObject | undefined;
+  /** The marks that an instance of this name had in the namespace of the backup. They count only within its own namespace. */
+  readonly formers: readonly Parent[];
+  /** The objects with the labels that the instance has, or had before the restore. */
+  readonly labelled: readonly KubernetesObject[];
 }
 
-/** The marks that an instance of this name had in the namespace of the backup. They count only within its own namespace. */
-function formerParentsOf(
-  parent: Parent,
-  formerSecret: KubernetesObject | undefined,
-  kind: RunningKind,
-): readonly Parent[] {
-  const { object: instance } = parent;
-  if (instance.metadata.namespace === undefined) return [];
-  const namespace = restoredRecordOf(instance)?.namespace ?? instance.metadata.namespace;
-  const isMoved = namespace !== instance.metadata.namespace;
-  const before = isMoved ? instanceIdOf({ ...instance.metadata, namespace }, kind.name) : undefined;
+function findRestored(parent: Parent, kind: RunningKind): Restored {
+  const [{ metadata }, formerSecret] = [parent.object, findFormerSecret(parent, kind)];
+  const namespace = metadata.namespace && (restoredRecordOf(parent.object)?.namespace ?? metadata.namespace);
+  const before = namespace === metadata.namespace ? undefined : instanceIdOf({ ...metadata, namespace }, kind.name);
   const ids = new Set([before, formerSecret?.metadata.labels?.[secretLabel]]);
-  return [...ids].flatMap((id) => (id === undefined ? [] : [withInstanceId(parent, id)]));
+  const formers = [...ids].flatMap((id) => (id === undefined ? [] : [withInstanceId(parent, id)]));
+  // A cluster-scoped child with a former id still belongs to the original, in its own namespace.
+  const labelled = [parent, ...formers]
+    .flatMap((each) => kind.children.of(each).filter(({ metadata }) => each === parent || metadata.namespace))
+    .filter(({ metadata }) => metadata.labels?.[instanceLabel] !== undefined && !metadata.deletionTimestamp);
+  return { formerSecret, formers, labelled };
 }

@@ -45,13 +45,13 @@ export function isSecretOf(parent: Parent, { kind, metadata }: KubernetesObject)
 /** Reads the instance's Secret from the cluster. Without one, new values may be made only if it has never had any. */
 export async function readSecret(
   parent: Parent,
-  { state, options: { childClient, signal } }: RunningKind,
+  kind: RunningKind,
 ): Promise<{ readonly secret: KubernetesObject | undefined } | ReconcileOutcome> {
-  if (!state.definition.spec.creates.includes("secrets")) {
+  if (!kind.state.definition.spec.creates.includes("secrets")) {
     return stalled("NotAllowed", 'secret() saves its values in a Secret: add "secrets" to `creates`.');
   }
   const ref = secretRefOf(parent);
-  const secret = await childClient.get(ref, { signal });
+  const secret = await kind.readChild(ref);
   if (secret !== undefined && !isSecretOf(parent, secret)) {
     return stalled("NotOwned", `${formatReference(ref)} already exists, and was not generated for this instance.`);
   }
@@ -99,12 +99,9 @@ export async function saveSecret(
   generated: Readonly<Record<string, string>>,
   kind: RunningKind,
 ): Promise<KubernetesObject | undefined> {
-  const { state } = kind;
-  const { childClient: client, signal } = kind.options;
+  const [{ definition, kinds }, { childClient: client, signal }] = [kind.state, kind.options];
   const second = present?.metadata.ownerReferences?.filter((owner) => isSecondOwner(owner, present)) ?? [];
-  const owners = mayHoldData(state.definition.spec.creates, state.kinds)
-    ? []
-    : [controllerRef(parent.object), ...second];
+  const owners = mayHoldData(definition.spec.creates, kinds) ? [] : [controllerRef(parent.object), ...second];
   const added = secretWith(parent, generated);
   const isUnchanged = Object.keys(generated).length === 0;
   if (isUnchanged && (present === undefined || jsonEquals(present.metadata.ownerReferences ?? [], owners))) {

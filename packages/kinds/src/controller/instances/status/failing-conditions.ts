@@ -2,7 +2,6 @@
 
 import { readinessOf } from "@slipway/deploy";
 import { type ChildRecord, type ConditionHealth, judgeConditions } from "@slipway/deploy/engine";
-import type { ObjectKey } from "@slipway/objects";
 import {
   byCodeUnit,
   conditionOf,
@@ -10,20 +9,20 @@ import {
   formatTime,
   type JsonObject,
   type KubernetesObject,
+  type ObjectKey,
   objectAt,
   textAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isInstance, keyOf } from "@slipway/objects/facts";
 import { formatKey } from "../../../definition/names.ts";
-import type { ChildRecords } from "../../../record/children.ts";
-import { isWantedBy } from "../../../record/children.ts";
+import { type ChildRecords, isWantedBy, type LiveObjects } from "../../../record/children.ts";
 import { failingConditionsOf } from "../../../record/failing-conditions.ts";
-import type { Finding } from "../../../record/findings.ts";
+import type { Finding, Findings } from "../../../record/findings.ts";
 import { revisionChangeOf } from "../../../record/revision-change.ts";
 import { historyOf, isInterrupted, isOnTrial, isUnproven } from "../../../rollout-model/blame.ts";
 import type { PassContext } from "../context.ts";
-import { deadlineOf, unwatched } from "../timing.ts";
+import { unwatched } from "../timing.ts";
 
 type Failing = Extract<Finding, { readonly reason: "ConditionFailing" }>;
 
@@ -69,22 +68,24 @@ export function renewFailing(
   return Object.fromEntries(notes.slice(0, maxNotes));
 }
 
-/**
- * Returns the records with their notes on failing conditions. Regressions come first, because only some findings are stored.
- *
- * @param isReady the verdict of the pass, for a child that is in its wanted state
- */
+/** The children after the writes of a pass, and its verdicts on those that are in their wanted state. */
+interface Applied {
+  readonly context: PassContext;
+  readonly live: LiveObjects;
+  readonly readiness: Readonly<Record<"has" | "isReady", (key: ObjectKey) => boolean>>;
+}
+
+/** Adds the notes on failing conditions to the records. Regressions come first, because only some findings are stored. */
 export function findFailingConditions(
+  { live, readiness, context }: Applied,
   wanted: ChildRecords,
-  live: ReadonlyMap<ObjectKey, KubernetesObject>,
-  isReady: (key: ObjectKey) => boolean | undefined,
-  context: PassContext,
-): { readonly children: ChildRecords; readonly findings: readonly Finding[] } {
+): { readonly children: ChildRecords; readonly findings: Findings } {
   const children = new Map(wanted);
   const findings = [...wanted].flatMap(([key, { failing: _, ...record }]) => {
     const [child, before] = [live.get(key), context.recorded.get(key)?.failing];
     if (child === undefined) return [];
-    const seen = conditionsOf(child, isReady(key) ?? readinessOf(child).state === "ready");
+    const isReady = readiness.has(key) ? readiness.isReady(key) : readinessOf(child).state === "ready";
+    const seen = conditionsOf(child, isReady);
     // An autoscaler fails until its first metrics arrive, and for good in a cluster that has none.
     const isUntried = child.kind === "HorizontalPodAutoscaler" && conditionOf(child, "ScalingActive") === undefined;
     if (before === undefined && !isUntried && seen.every(({ health }) => health !== "failing")) return [];
@@ -99,7 +100,7 @@ export function findFailingConditions(
 }
 
 /** For a pass that does not get as far as the children. It may not know what to mask, so it quotes no message. */
-export function findFailingAmong(objects: Iterable<KubernetesObject>, instance: KubernetesObject): readonly Finding[] {
+export function findFailingAmong(objects: Iterable<KubernetesObject>, instance: KubernetesObject): Findings {
   return [...objects]
     .filter((child) => isWantedBy(instance, child))
     .sort((a, b) => byCodeUnit(keyOf(a), keyOf(b)))
@@ -114,7 +115,7 @@ function failingAmong(seen: readonly Seen[]): readonly Seen[] {
 /** A regression stops the rollout at the kind's deadline. It ends with the rollout, which by itself causes no pass. */
 function withRegression(finding: Failing, regressedAt: string, { kind, host }: PassContext): Failing {
   if (regressedAt === "") return finding;
-  const leftMs = Date.parse(regressedAt) + deadlineOf(kind.state.definition) - host.now().getTime();
+  const leftMs = Date.parse(regressedAt) + kind.deadlineMs - host.now().getTime();
   return {
     ...finding,
     regressedAt,

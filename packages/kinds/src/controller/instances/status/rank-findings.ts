@@ -1,12 +1,13 @@
 /** Decides what an instance's conditions say. Nothing here reads the cluster. */
+
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
-import type { Finding } from "../../../record/findings.ts";
+import type { Finding, Findings } from "../../../record/findings.ts";
 import { informs, rows, sentencesOf } from "./wording.ts";
 
 export interface Ranking extends Pick<Finding, "fault" | "recheckMs"> {
   readonly outcome: ReconcileOutcome;
   /** The causes of the outcome, and then all that inform. @default none */
-  readonly findings?: readonly Finding[] | undefined;
+  readonly findings?: Findings | undefined;
   /** Whether to look again although nothing changes, because what it waits for is not watched. */
   readonly polls: boolean;
 }
@@ -14,7 +15,7 @@ export interface Ranking extends Pick<Finding, "fault" | "recheckMs"> {
 const order: readonly string[] = Object.keys(rows);
 
 /** @param isLate whether the instance has waited past its kind's deadline */
-export function rankFindings(found: readonly Finding[], isLate = false): Ranking {
+export function rankFindings(found: Findings, isLate = false): Ranking {
   const sorted = found.toSorted((a, b) => order.indexOf(a.reason) - order.indexOf(b.reason));
   const lead = sorted.find((each) => !informs(each));
   const notes = sorted.filter((each) => informs(each) && !(lead && rows[each.reason].onlyIfReady));
@@ -49,15 +50,15 @@ export function rankFindings(found: readonly Finding[], isLate = false): Ranking
   return { outcome, findings, polls: !isWatched || recheckMs !== undefined, fault: lead.fault, recheckMs };
 }
 
-function earliestOf(findings: readonly Finding[]): number | undefined {
-  return findings.flatMap(({ recheckMs }) => recheckMs ?? []).sort((a, b) => a - b)[0];
-}
-
 /** Whether the status that `render` has returned is written. It must not announce children that are refused or held back. */
-export function showsOwnStatus(findings: readonly Finding[]): boolean {
+export function showsOwnStatus(findings: Findings): boolean {
   const causes = findings.filter((each) => !informs(each)).map(({ reason }) => reason);
   const others = causes.filter((reason) => !["HookRunning", "HookFailed", "HookRefused"].includes(reason));
   if (others.length < causes.length && (others.includes("ChildNotReady") || others.includes("ChildFailed")))
     return false;
   return others.every((reason) => rows[reason].hasNotes && reason !== "ValueNeeded");
+}
+
+function earliestOf(findings: Findings): number | undefined {
+  return findings.flatMap(({ recheckMs }) => recheckMs ?? []).sort((a, b) => a - b)[0];
 }

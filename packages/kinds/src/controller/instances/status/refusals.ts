@@ -1,18 +1,22 @@
 /** Why children cannot be written, as values, and the words for them. */
 
 import type { Change, Target } from "@slipway/deploy";
-import type { Mount } from "@slipway/deploy/engine";
-import { describeFields, describeProblem, explain, keepDataAdvice, REPLACE_ON_CHANGE } from "@slipway/deploy/engine";
+import {
+  describeFields,
+  describeProblem,
+  explain,
+  keepDataAdvice,
+  type Mount,
+  REPLACE_ON_CHANGE,
+} from "@slipway/deploy/engine";
 import { ownerOf } from "@slipway/deploy/internal";
-import type { KubernetesObject } from "@slipway/objects";
-import { formatDifference, formatReference } from "@slipway/objects";
+import { formatDifference, formatReference, type KubernetesObject } from "@slipway/objects";
 import { groupBy, isJob, keyOf } from "@slipway/objects/facts";
 import { listSome } from "../../../definition/names.ts";
 import { adoptionAnnotation, adoptionMarkOf, isAdoptable } from "../../../record/adoption-marks.ts";
 import type { Finding } from "../../../record/findings.ts";
 import { describeValue } from "../../../record/unique-values.ts";
-import type { Fault } from "../cluster/faults.ts";
-import { faultOf } from "../cluster/faults.ts";
+import { type Fault, faultOf } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import { annotateLine, keepClaimLine, pasteAdvice, releaseCommand, unmountLine } from "./remedies.ts";
 

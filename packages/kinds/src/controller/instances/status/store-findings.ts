@@ -5,7 +5,7 @@ import { byCodeUnit, conditionOf, type JsonObject, type KubernetesObject, shorte
 import { refOf } from "@slipway/objects/cluster";
 import { groupBy, keyOf } from "@slipway/objects/facts";
 import type { SecretValues } from "@slipway/objects/secrets";
-import type { Finding } from "../../../record/findings.ts";
+import type { Finding, Findings } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
 import type { PassContext } from "../context.ts";
 import type { Ranking } from "./rank-findings.ts";
@@ -48,21 +48,21 @@ export function formatFindings({ findings = [], outcome }: Ranking): JsonObject 
   return items.length === 0 ? undefined : { format: findingsFormat, items };
 }
 
-function risingFindingsOf(instance: KubernetesObject): readonly Finding[] {
+function risingFindingsOf(instance: KubernetesObject): Findings {
   return storedFindingsOf(instance)
     .map(({ reason, child = refOf(instance), from, facts }) => ({ ...facts, reason, child, from }) as Finding) // the filter checks it
     .filter(({ reason }) => Object.hasOwn(rows, reason) && rows[reason].rises);
 }
 
 /** What an instance goes on reporting while its passes do not get as far as its children. */
-export function lastingFindingsOf(instance: KubernetesObject): readonly Finding[] {
+export function lastingFindingsOf(instance: KubernetesObject): Findings {
   return risingFindingsOf(instance).filter(
     ({ reason, from }) => (reason === "ClaimLeftBehind" || reason === "ClaimUnmounted") && from === undefined,
   );
 }
 
 /** Repeats what ready nested instances have found. One that is not ready is quoted while it is awaited. */
-export function findNested({ parent, cached }: Pick<PassContext, "parent" | "cached">): readonly Finding[] {
+export function findNested({ parent, cached }: Pick<PassContext, "parent" | "cached">): Findings {
   return cached
     .filter((each) => conditionOf(each, "Ready")?.status === "True" && isManagedBy(parent, each))
     .sort((a, b) => byCodeUnit(keyOf(a), keyOf(b)))

@@ -1,10 +1,11 @@
 /** What each finding means for the conditions of an instance, and the words for it. */
+
 import { RESTART_ON_CONFIG_CHANGE } from "@slipway/deploy/engine";
 import { formatGroupKind, formatReference, groupOf, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { kindsNamespace } from "../../../definition/kind-definition.ts";
 import { listSome } from "../../../definition/names.ts";
 import type { ReconcileOutcome, StallReason } from "../../../definition/outcome.ts";
-import type { Finding } from "../../../record/findings.ts";
+import type { Finding, Findings } from "../../../record/findings.ts";
 import { pausedAnnotation } from "../../../rollout-model/instance.ts";
 
 interface Row<Found> {
@@ -206,7 +207,7 @@ export function informs({ reason }: Finding): boolean {
 }
 
 /** Words findings in the order of the table. */
-export function sentencesOf(findings: readonly Finding[]): readonly string[] {
+export function sentencesOf(findings: Findings): readonly string[] {
   if (findings.length === 0) return [];
   return Object.entries<Row<never>>(rows).flatMap(([reason, { says, lists }]) => {
     const items = findings.flatMap((each) => (each.reason === reason ? says(each as never) : [])); // it has this row's facts

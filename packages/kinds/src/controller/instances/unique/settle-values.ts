@@ -1,11 +1,16 @@
 /** What a pass does about unique values once it has written and pruned. */
 
-import type { ObjectKey } from "@slipway/objects";
-import { formatObjectKey, type KubeClient, type KubernetesObject, type ObjectRef } from "@slipway/objects";
+import {
+  formatObjectKey,
+  type KubeClient,
+  type KubernetesObject,
+  type ObjectKey,
+  type ObjectRef,
+} from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
 import { statusOf, withdrawnOf } from "../../../definition/definition-status.ts";
 import { instanceLabel } from "../../../definition/names.ts";
-import type { Finding } from "../../../record/findings.ts";
+import type { Finding, Findings } from "../../../record/findings.ts";
 import {
   awaitedAnnotation,
   formatAwaited,
@@ -19,7 +24,6 @@ import { lastCompleted } from "../../../rollout-model/assignment.ts";
 import { resourceNameOf, resourceOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { ifForbidden } from "../cluster/faults.ts";
-import type { InstanceWriter } from "../cluster/instance-writer.ts";
 import type { PassContext } from "../context.ts";
 import { sentencesOf } from "../status/wording.ts";
 import { unwatched } from "../timing.ts";
@@ -31,27 +35,24 @@ import { hasLive } from "./who-may-use.ts";
 export async function settleValues(
   requests: readonly UniqueRequest[],
   applied: ReadonlyMap<ObjectKey, unknown>,
-  writer: InstanceWriter,
-  pass: PassContext,
-): Promise<readonly Finding[]> {
-  const { parent, cause, kind } = pass;
+  context: PassContext,
+): Promise<Findings> {
+  const { parent, cause, writer, kind } = context;
   const findings: Finding[] = [];
   for (const value of kind.options.grants?.valuesOf(parent.labels[instanceLabel] ?? "") ?? []) {
-    if (cause.isWholeRender) findings.push(...(await release(value, requests, applied, pass)));
+    if (cause.isWholeRender) findings.push(...(await release(value, requests, applied, context)));
   }
   const awaited = requests.filter(({ standing }) => standing === "taken" || standing === "duplicate");
-  for (const request of awaited) findings.push(...(await awaitValue(request, pass)));
-  const note = formatAwaited(
-    parent.object,
-    awaited.map(({ value }) => value),
-  );
+  for (const request of awaited) findings.push(...(await awaitValue(request, context)));
+  const values = awaited.map(({ value }) => value);
+  const note = formatAwaited(parent.object, values);
   const isKnown = (cause.isWholeRender || note !== undefined) && !awaited.some(({ yieldsMs }) => yieldsMs);
   if (isKnown && note !== writer.instance.metadata.annotations?.[awaitedAnnotation])
     await writer.annotate({ [awaitedAnnotation]: note });
   return findings;
 }
 
-async function awaitValue(request: UniqueRequest, { parent, secrets, kind }: PassContext): Promise<readonly Finding[]> {
+async function awaitValue(request: UniqueRequest, { parent, secrets, kind }: PassContext): Promise<Findings> {
   const [{ value, child, live, yieldsMs }, { object: instance }] = [request, parent];
   if (yieldsMs !== undefined) return [{ ...unwatched, recheckMs: yieldsMs }];
   const message = secrets.mask(describeValue(value));
@@ -74,15 +75,15 @@ async function release(
   value: string,
   requests: readonly UniqueRequest[],
   applied: ReadonlyMap<ObjectKey, unknown>,
-  pass: PassContext,
-): Promise<readonly Finding[]> {
-  const { parent, kind, client, signal } = pass;
+  context: PassContext,
+): Promise<Findings> {
+  const { parent, kind, client, signal } = context;
   const { grants } = kind.options;
   const grant = grants?.get(value);
   const grantee = grant?.grantees.find((each) => isSameInstance(each, instanceNameOf(parent.object, kind.name)));
   if (grant === undefined || grantee === undefined) return [];
   const wanted = requests.flatMap((each) => (each.value === value ? formatObjectKey(each.child) : []));
-  if (grantee.isReserved && wanted.length === 0 && mayBeMarkedLater(pass)) return [unwatched];
+  if (grantee.isReserved && wanted.length === 0 && mayBeMarkedLater(context)) return [unwatched];
   const stays = async (ref: ObjectRef): Promise<boolean> => {
     if (wanted.includes(formatObjectKey(ref))) return true;
     const live = await readListed(ref, client, signal);

@@ -105,9 +105,7 @@ export async function readConfig(
   restarts: boolean,
   { onRead, kind }: PassContext,
 ): Promise<KubernetesObject | "absent" | undefined> {
-  const { childClient, signal } = kind.options;
   const { creates, reads = [], fixedReads = [] } = kind.state.definition.spec;
-
   const resource = `${ref.kind.toLowerCase()}s`;
   const isRead =
     reads.includes(resource) ||
@@ -115,6 +113,6 @@ export async function readConfig(
   if (!(isRead || (restarts && creates.includes(resource))) || dns1123Subdomain(ref.name).length > 0) return undefined;
   if (onRead !== undefined && !isRead) kind.lookups.watch(servedAmong([resource], kind.state.kinds));
   onRead?.(ref, undefined);
-  const reading = childClient.get(ref, { signal }).then((found) => found ?? ("absent" as const));
+  const reading = kind.readChild(ref).then((found) => found ?? ("absent" as const));
   return reading.catch(ifForbidden(() => undefined)); // a preview has only the user's rights
 }

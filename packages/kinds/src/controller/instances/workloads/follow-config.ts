@@ -16,6 +16,7 @@ import {
   textMapAt,
 } from "@slipway/objects";
 import { appliedBy, isPullSecretOf, rollsOut, treeAt } from "@slipway/objects/facts";
+import type { LiveObjects } from "../../../record/children.ts";
 import { isAskedFor } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
 import {
@@ -33,7 +34,7 @@ const liveChecksum = "slipway/live-config-checksum";
 /** Returns the targets with the annotation that restarts their pods, and the checksums to record once they are applied. */
 export async function followConfig(
   given: readonly Target[],
-  live: ReadonlyMap<ObjectKey, KubernetesObject>,
+  live: LiveObjects,
   context: PassContext,
 ): Promise<{ readonly targets: readonly Target[]; readonly followed: ReadonlyMap<ObjectKey, Checksums> }> {
   const [targets, followed] = [[...given], new Map<ObjectKey, Checksums>()];

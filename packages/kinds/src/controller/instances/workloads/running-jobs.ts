@@ -7,15 +7,13 @@ import { isJob, runsToEnd } from "@slipway/objects/facts";
 import type { PassContext } from "../context.ts";
 import { argumentsFor } from "../status/wording.ts";
 import type { Wait } from "../timing.ts";
-import { deadlineOf } from "../timing.ts";
 import { activePodsOf, isStuck, startingMs } from "./pods.ts";
 
 /** Returns `undefined` unless the object is a Job or Pod that is at work, and within its deadline. */
 export async function waitForPredecessor(live: KubernetesObject, context: PassContext): Promise<Wait | undefined> {
   const { kind, host } = context;
-  const deadlineMs = deadlineOf(kind.state.definition);
-  if (deadlineMs === 0 || !runsToEnd(refOf(live))) return undefined;
-  const recheckMs = Date.parse(textAt(live, "status", "startTime")) + deadlineMs - host.now().getTime();
+  if (kind.deadlineMs === 0 || !runsToEnd(refOf(live))) return undefined;
+  const recheckMs = Date.parse(textAt(live, "status", "startTime")) + kind.deadlineMs - host.now().getTime();
   if (!(recheckMs > 0)) return undefined;
   const isRunning = live.kind === "Pod" ? hasRunningContainer(live) : await isAtWork(live, context);
   if (!isRunning) return undefined;

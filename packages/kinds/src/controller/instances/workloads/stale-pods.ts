@@ -7,12 +7,12 @@ import {
   formatTime,
   type JsonObject,
   type KubernetesObject,
-  type ObjectKey,
   objectAt,
   sortMembers,
   textAt,
   textMapAt,
 } from "@slipway/objects";
+import type { LiveObjects } from "../../../record/children.ts";
 import type { Finding } from "../../../record/findings.ts";
 import type { PassContext } from "../context.ts";
 import {
@@ -37,7 +37,7 @@ interface StartedConfig extends JsonObject {
 /** @param live the children after the writes of this pass */
 export async function findStalePods(
   target: Target,
-  live: ReadonlyMap<ObjectKey, KubernetesObject>,
+  live: LiveObjects,
   context: PassContext,
 ): Promise<{ readonly started: StartedConfig; readonly finding?: Finding } | undefined> {
   const workload = live.get(target.key);

@@ -14,21 +14,21 @@ import {
   textMapAt,
 } from "@slipway/objects";
 import { decodedDataOf, encodeBase64, SecretValues } from "@slipway/objects/secrets";
-import { type Capabilities, type KindDefinition, kindsNamespace } from "../../../definition/kind-definition.ts";
-import { formatKey, secretLabel } from "../../../definition/names.ts";
-import { isSameCode } from "../../../definition/packed-code.ts";
-import { findDefinition } from "../../../operations/find-definition.ts";
-import { isManagedBy } from "../../../record/owners.ts";
-import { parentOf } from "../../../record/parent.ts";
-import { publicNamesOf } from "../../../render/chart-read.ts";
-import { selectionOf } from "../../../render/lookup-rules.ts";
-import { placeholderFor } from "../../../render/offline.ts";
-import type { Lookup } from "../../../render/renderer.ts";
-import { listObjectsOf } from "../cache/list-objects.ts";
-import { servedAmong } from "../cache/resources.ts";
-import { clusterSource } from "./cluster-source.ts";
-import { masked } from "./mask-object.ts";
-import { capabilitiesFor } from "./revision-capabilities.ts";
+import { type Capabilities, type KindDefinition, kindsNamespace } from "../../definition/kind-definition.ts";
+import { formatKey, secretLabel } from "../../definition/names.ts";
+import { isSameCode } from "../../definition/packed-code.ts";
+import { findDefinition } from "../../operations/find-definition.ts";
+import { isManagedBy } from "../../record/owners.ts";
+import { parentOf } from "../../record/parent.ts";
+import { publicNamesOf } from "../../render/chart-read.ts";
+import { selectionOf } from "../../render/lookup-rules.ts";
+import { placeholderFor } from "../../render/offline.ts";
+import type { Lookup } from "../../render/renderer.ts";
+import { listObjectsOf } from "../instances/cache/list-objects.ts";
+import { servedAmong } from "../instances/cache/resources.ts";
+import { clusterSource } from "../instances/render/cluster-source.ts";
+import { masked } from "../instances/render/mask-object.ts";
+import { capabilitiesFor } from "../instances/render/revision-capabilities.ts";
 
 export interface LiveInstance {
   /** The one that is to be rendered. */
