@@ -1,7 +1,13 @@
 import { startTestCluster } from "@slipway/apiserver/testing";
 import type { ChildRecord } from "@slipway/deploy/engine";
-import type { ApiResource, Compiled } from "@slipway/objects";
-import { createValue, formatTime, type KubeClient, type KubernetesObject } from "@slipway/objects";
+import {
+  type ApiResource,
+  type Compiled,
+  createValue,
+  formatTime,
+  type KubeClient,
+  type KubernetesObject,
+} from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { SecretValues } from "@slipway/objects/secrets";
 import { describe, expect, test } from "vitest";
@@ -28,18 +34,10 @@ async function runPass(children: readonly Compiled[], client: KubeClient, { kind
     children: { of: () => given.cached, packedOf: () => given.cached, wrote: onWritten ?? (() => {}) },
   };
   const request = { ...given, secrets: new SecretValues(), revision: { name: "first", code: {} } };
-  const context = createContext(
-    request as never,
-    { children, reads: [], extent: "whole" } as never,
-    kind as never,
-    given,
-  );
-  const writer = { instance: given.parent.object };
+  const rendered = { children, reads: [], extent: "whole" };
+  const context = createContext(request as never, rendered as never, kind as never, given);
   const cause = { ...context.cause, by: new Set(by && [by]), isFirst: false };
-  const { done } = await runSteps(
-    { ...context, ...given, cause, recorded: indexChildren(given.recorded) },
-    writer as never,
-  );
+  const { done } = await runSteps({ ...context, ...given, cause, recorded: indexChildren(given.recorded) });
   const refusal = findingOfRefusal({ problems: done?.problems ?? [] }, context);
   return { ...done, refusal, children: done?.record.children as ChildRecord[] | undefined };
 }

@@ -33,7 +33,7 @@ interface Occasion {
   readonly writer?: InstanceWriter;
 }
 
-interface UpcomingValues {
+export interface UpcomingValues {
   /** By child, the values that only the instance's next revision marks. */
   readonly upcoming: ReadonlyMap<ObjectKey, readonly string[]>;
   /** The revisions whose marks the pass knows. */
@@ -77,7 +77,7 @@ export function createContext(
     kind,
     client: childClient,
     cached: cached.filter((object) => !isSecretOf(parent, object)),
-    recorded: indexChildren([...recordedChildren(instance), ...restoredChildren(instance, rendered, kind.state.kinds)]),
+    recorded: indexChildren([...recordedChildren(instance), ...restoredChildren(instance, rendered, kind)]),
     cause: causeOf(instance, revision.name, rendered, kind.state.definition),
     written: [],
     host: { now: host.now, random: Math.random, sleep: (ms) => pause(ms, signal) },

@@ -312,22 +312,16 @@ export class InstanceController implements AsyncDisposable {
 }
 
 /** Only the status is taken from `written`: an edit that arrived during the pass must still cause another. */
-function inputsOf(
-  { instance, inputs, watchFailure }: LoadedPass,
-  objects: readonly KubernetesObject[],
-  written = instance,
-): PassInputs {
+function inputsOf(pass: LoadedPass, objects: readonly KubernetesObject[], written = pass.instance): PassInputs {
+  const { instance, inputs, watchFailure } = pass;
   return { ...inputs, instance: { ...instance, status: written.status }, objects, watchFailure };
 }
 
-function delayAfter(
-  { outcome, polls, recheckMs = Number.POSITIVE_INFINITY }: Report,
-  { memory, waitedMs, kind }: LoadedPass,
-): number | undefined {
-  if (polls && outcome.reason === "Waiting") {
-    return Math.max(Math.min(delayWhileWaiting(waitedMs, kind.deadlineMs), recheckMs), 1);
-  }
-  if (polls) return Math.max(Math.min(delayAfterFailure(memory.failures++), recheckMs), 1);
+function delayAfter(report: Report, { memory, waitedMs, kind }: LoadedPass): number | undefined {
+  const { outcome, polls, recheckMs = Number.POSITIVE_INFINITY } = report;
+  const atMost = (delayMs: number): number => Math.max(Math.min(delayMs, recheckMs), 1);
+  if (polls && outcome.reason === "Waiting") return atMost(delayWhileWaiting(waitedMs, kind.deadlineMs));
+  if (polls) return atMost(delayAfterFailure(memory.failures++));
   memory.failures = 0;
   return undefined;
 }

@@ -200,11 +200,11 @@ async function saveGenerated(context: PassContext): Promise<void> {
 
 /** Runs the steps, and takes over the objects that have the names of children: from an instance above, or with the consent that they carry. */
 async function runTakingOver(context: PassContext): Promise<StepResults> {
-  const { parent, writer, kind } = context;
+  const { parent, writer } = context;
   const first = await runSteps(context);
   const foreign = foreignAmong(first.done?.problems ?? []);
   if (foreign.length === 0) return first;
-  const handover = await takeFromAbove(foreign, parent, kind);
+  const handover = await takeFromAbove(foreign, context);
   const { findings, done } = handover === "taken" ? await runSteps(context) : first;
   const left = foreignAmong(done?.problems ?? []);
   if (left.length > 0 && left.every((live) => isMarkedFor(live, parent))) {

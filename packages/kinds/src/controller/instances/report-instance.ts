@@ -54,12 +54,8 @@ export async function reportInstance(
   const now = formatTime(host.now());
   const basic = statusOf(instance, report, pass, now);
   const plain = report ? withActions(basic, instance, report.actions) : basic;
-  const found = await withProtection(
-    instance,
-    report && storesFindings(kind.state.crd) ? withFindings(plain, report) : plain,
-    now,
-    kind,
-  );
+  const full = report && storesFindings(kind.state.crd) ? withFindings(plain, report) : plain;
+  const found = await withProtection(instance, full, now, kind);
   const { definition } = kind.state;
   const isAuthors = "revisionChange" in objectAt(definition.spec.schema.status, "properties");
   const revisionChange = isAuthors ? undefined : revisionChangeAfter(instance, found, definition);
@@ -110,12 +106,8 @@ function reportOfRefusal(report: Report, error: unknown): Report | undefined {
   // Only the server evaluates the CEL rules of a status.
   if (!hasReason(error, "Invalid") || report.own === undefined || report.lacksRoom) return undefined;
   const outcome = stalled("RenderFailed", `render returned an invalid status: ${(error as Error).message}`); // checked
-  return {
-    ...report,
-    outcome,
-    own: undefined,
-    findings: [findingOf(outcome), ...(report.findings ?? []).filter(informs)],
-  };
+  const findings = [findingOf(outcome), ...(report.findings ?? []).filter(informs)];
+  return { ...report, outcome, own: undefined, findings };
 }
 
 function statusOf(

@@ -57,7 +57,7 @@ export async function runSteps(context: PassContext): Promise<StepResults> {
   const judged = await awaitChildren(written);
   const wanted = findFailingConditions(judged, recordChildren(judged, workloads));
   const children = await pruneChildren(judged, wanted.children);
-  const values = await settleValues(plan.requests, judged.entries, context);
+  const values = await settleValues(judged);
   const volumes = await growVolumes(judged);
   const ran = hooks ? await runHooks(hooks, judged, context) : [];
   const actions = await runActions(judged, turnOfActions(hooks, judged));
@@ -91,15 +91,9 @@ function findRefusal({ problems, plan, context }: Judged, children: ChildRecords
 
 /** The `status.reconciled` after a pass. Children that were made in part by another revision are of none. */
 function reconciledAfter({ parent: { object: instance }, revision, rendered }: PassContext): JsonObject {
-  if (listsAll(rendered)) {
-    const otherInput = otherInputOf(instance, revision, rendered.reads);
-    return {
-      generation: instance.metadata.generation,
-      revision: revision.name,
-      ...(otherInput && { otherInput }),
-      ...(rendered.charts && { charts: rendered.charts.digests }),
-    };
-  }
   const { otherInput: _, ...before } = objectAt(instance, "status", "reconciled");
-  return before.revision === revision.name ? before : { ...before, revision: "" };
+  if (!listsAll(rendered)) return before.revision === revision.name ? before : { ...before, revision: "" };
+  const otherInput = otherInputOf(instance, revision, rendered.reads);
+  const digests = { ...(otherInput && { otherInput }), ...(rendered.charts && { charts: rendered.charts.digests }) };
+  return { generation: instance.metadata.generation, revision: revision.name, ...digests };
 }

@@ -57,12 +57,8 @@ export class ActionRunner {
   }
 
   async begin(run: RecordedRun, steps: readonly ActionStep[]): Promise<void> {
-    await this.#save({
-      ...run,
-      state: "Running",
-      startTime: this.#now(),
-      steps: steps.map(({ target }) => target.key),
-    });
+    const keys = steps.map(({ target }) => target.key);
+    await this.#save({ ...run, state: "Running", startTime: this.#now(), steps: keys });
   }
 
   async end(run: RecordedRun, failure?: string): Promise<undefined> {

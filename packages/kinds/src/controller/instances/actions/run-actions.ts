@@ -43,7 +43,7 @@ export async function runActions(
     parentDeadlineOf(writer.instance, host.now()) === undefined
       ? ((await runner.advance()) ?? (await beginNext(runner, judged, mayBegin)))
       : ((await runner.advanceUntilDeadline()) ?? parentHookWait);
-  await tidyActions(runner.objects, writer.instance, cached);
+  await tidyActions(runner.objects, judged.context);
   const report = { offered, record: runner.record, waitsFor: wait && secrets.mask(wait.message) };
   // Requests and Jobs are tidied once the status has the record, and writing the status causes no pass.
   if (wait === undefined && serial === runner.record.serial) return { findings: [], report };

@@ -13,16 +13,13 @@ import {
 import { reportedRecordOf } from "../../../record/action-record.ts";
 import { runOf } from "../../../record/hook-run.ts";
 import { isRefusal } from "../cluster/faults.ts";
+import type { PassContext } from "../context.ts";
 import { isRequiredByPods } from "../hooks/hook-needs.ts";
 import type { HookObjects } from "../hooks/hook-objects.ts";
 import { pausePatch, resumePatch } from "../hooks/time-to-live.ts";
 
 /** Applies delete policies and times to live once the status has the result, and keeps a restored Job from running again. */
-export async function tidyActions(
-  objects: HookObjects,
-  instance: KubernetesObject,
-  cached: readonly KubernetesObject[],
-): Promise<void> {
+export async function tidyActions(objects: HookObjects, { cached, writer: { instance } }: PassContext): Promise<void> {
   const { runs } = reportedRecordOf(instance);
   // An action stalls nothing, even if admission protects its object.
   const remove = (live: KubernetesObject): Promise<unknown> =>

@@ -39,10 +39,8 @@ export function findUnready({ plan, readiness, waitingFor }: Judged): Findings {
  * Names the trouble of other pods than those of the awaited child, also where an operator calls its object ready. Pods are not
  * watched, so they are read only after a wait, for a failing condition, and until a known trouble is over.
  */
-export async function findOtherPodTrouble(
-  { plan, live, waitingFor, readiness, context }: Judged,
-  children: ChildRecords,
-): Promise<Findings> {
+export async function findOtherPodTrouble(judged: Judged, children: ChildRecords): Promise<Findings> {
+  const { plan, live, waitingFor, readiness, context } = judged;
   const { parent, reader, signal, waitedMs = 0 } = context;
   const known = storedFindingsOf(parent.object).flatMap(({ reason, child }) =>
     reason === "PodTrouble" && child ? formatObjectKey(child) : [],

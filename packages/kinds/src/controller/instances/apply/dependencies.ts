@@ -5,7 +5,7 @@ import type { ApplyOrder } from "@slipway/deploy/engine";
 import type { ObjectKey } from "@slipway/objects";
 import { isJob } from "@slipway/objects/facts";
 import { causeOfChild } from "../cause/child-cause.ts";
-import type { Cause, Direction } from "../cause/pass-cause.ts";
+import type { Direction, Down } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import type { ChildReadiness } from "./child-readiness.ts";
@@ -18,6 +18,8 @@ import { wasDeleted } from "./may-write.ts";
  * - `repair`: the child was deleted, or the instance was down for a reason of its own before this change.
  */
 export type Purpose = "change" | "undo" | "fix" | "repair";
+
+type ChildState = Readiness["state"] | "new" | "deleted";
 
 export interface UnreadyDependency {
   readonly isDirect: boolean;
@@ -46,12 +48,9 @@ function allAwaitedBy(key: ObjectKey, order: Pick<ApplyOrder, "awaits" | "uses">
   return awaited;
 }
 
-export function waitsForDependency(
-  change: Change,
-  plan: PassPlan,
-  readiness: ChildReadiness,
-  context: PassContext,
-): boolean {
+type Progress = { readonly plan: PassPlan; readonly readiness: ChildReadiness; readonly context: PassContext };
+
+export function waitsForDependency(change: Change, { plan, readiness, context }: Progress): boolean {
   const { key } = change.target;
   const unready = new Set([...allAwaitedBy(key, plan.order)].filter((other) => !readiness.isReady(other)));
   if (unready.size === 0) return false;
@@ -66,11 +65,7 @@ export function waitsForDependency(
 }
 
 /** A rollback leads to code that works, from code that works, so it keeps the order like any change. */
-export function purposeOf(
-  direction: Direction,
-  wasDown: Cause["wasDown"],
-  child: Readiness["state"] | "new" | "deleted",
-): Purpose {
+export function purposeOf(direction: Direction, wasDown: Down, child: ChildState): Purpose {
   if (direction === "undo") return "undo";
   if (wasDown === "broken") return "fix";
   if (child === "new") return "change";

@@ -6,11 +6,10 @@ import type { PassPlan } from "../plan/plan-pass.ts";
 import type { Wait } from "../timing.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
 
-/** Finds the Jobs that are still running, by the key of the successor that has to wait for them. */
-export async function findPredecessors(
-  plan: PassPlan,
-  context: PassContext,
-): Promise<ReadonlyMap<ObjectKey, readonly Wait[]>> {
+/** The Jobs that are still running, by the key of the successor that has to wait for them. */
+export type Predecessors = ReadonlyMap<ObjectKey, readonly Wait[]>;
+
+export async function findPredecessors(plan: PassPlan, context: PassContext): Promise<Predecessors> {
   const found = new Map<ObjectKey, readonly Wait[]>();
   for (const change of plan.changes.filter(({ target }) => isJob(target.ref))) {
     for (const live of predecessorsOf(change, plan)) {
@@ -24,10 +23,8 @@ export async function findPredecessors(
 /** A Job with a new name succeeds the dropped ones whose containers have the same names. */
 function predecessorsOf(change: Change, { dropped }: PassPlan): readonly KubernetesObject[] {
   if (change.action !== "create") return change.action === "recreate" ? [change.live] : [];
-  const shapeOf = (job: KubernetesObject): string =>
-    [
-      job.metadata.namespace,
-      ...objectsAt(job, "spec", "template", "spec", "containers").map(({ name }) => name),
-    ].join();
+  const containersOf = (job: KubernetesObject): unknown[] =>
+    objectsAt(job, "spec", "template", "spec", "containers").map(({ name }) => name);
+  const shapeOf = (job: KubernetesObject): string => [job.metadata.namespace, ...containersOf(job)].join();
   return dropped.flatMap(({ ref, live }) => (isJob(ref) && shapeOf(live) === shapeOf(change.target.body) ? live : []));
 }

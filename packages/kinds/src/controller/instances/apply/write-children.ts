@@ -19,20 +19,20 @@ import { type ChildEntry, entryAfter } from "../plan/applied-values.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { readinessRulesOf } from "../render/ready-when.ts";
 import { type ChildProblem, foreignAmong } from "../status/refusals.ts";
-import type { Wait } from "../timing.ts";
 import { ChildReadiness } from "./child-readiness.ts";
 import { waitsForDependency } from "./dependencies.ts";
 import { mayWrite, type WriteFacts } from "./may-write.ts";
-import { findPredecessors } from "./predecessors.ts";
+import { findPredecessors, type Predecessors } from "./predecessors.ts";
+
+/** Present if a `pre-` hook is pending: whether a child has to wait for it. */
+type AwaitsHook = ((child: ObjectKey) => boolean) | undefined;
 
 /** What the writes of a pass have left. */
 export interface Written {
   readonly context: PassContext;
   readonly plan: PassPlan;
-  /** Present if a `pre-` hook is pending: whether a child has to wait for it. */
-  readonly awaitsHook: ((child: ObjectKey) => boolean) | undefined;
-  /** The running Jobs, by the key of the successor that waits for each. */
-  readonly predecessors: ReadonlyMap<ObjectKey, readonly Wait[]>;
+  readonly awaitsHook: AwaitsHook;
+  readonly predecessors: Predecessors;
   readonly readiness: ChildReadiness;
   /** The children, with what this pass has written. */
   readonly live: LiveObjects;
@@ -59,11 +59,7 @@ interface Writing extends Written {
  *
  * @throws if a write has lost a race
  */
-export async function writeChildren(
-  plan: PassPlan,
-  awaitsHook: Written["awaitsHook"],
-  context: PassContext,
-): Promise<Written> {
+export async function writeChildren(plan: PassPlan, awaitsHook: AwaitsHook, context: PassContext): Promise<Written> {
   const predecessors = await findPredecessors(plan, context);
   const readiness = new ChildReadiness(context, readinessRulesOf(context.revision.code));
   const [live, problems] = [new Map(plan.live), [...plan.problems]];
@@ -94,13 +90,13 @@ export async function writeChildren(
 
 function factsOf(change: Change, writing: Writing): WriteFacts {
   const [{ action }, { key }] = [change, change.target];
-  const { plan, awaitsHook, predecessors, readiness, problems, deferred, context } = writing;
+  const { plan, awaitsHook, predecessors, problems, deferred } = writing;
   const uses = plan.order.uses(key).filter((other) => deferred.has(other));
   const isRefused = (other: ObjectKey): boolean => problems.some(({ target }) => target.key === other);
   return {
     action,
     recorded: plan.entries.get(key),
-    waits: awaitsHook?.(key) || predecessors.has(key) || waitsForDependency(change, plan, readiness, context),
+    waits: awaitsHook?.(key) || predecessors.has(key) || waitsForDependency(change, writing),
     others: foreignAmong(problems).length > 0 ? "taken" : problems.length > 0 ? "refused" : "accepted",
     deferredUses: uses.map((other) => ({ exists: plan.live.has(other), isRefused: isRefused(other) })),
   };

@@ -46,11 +46,8 @@ function isNew(packed: KubernetesObject): boolean {
   return summaryOf(packed).reason === "";
 }
 
-function checkByLists(
-  namespace: string,
-  maxItems: number,
-  { children, options: { childClient, signal } }: RunningKind,
-): WasFree {
+function checkByLists(namespace: string, maxItems: number, { children, options }: RunningKind): WasFree {
+  const { childClient, signal } = options;
   const lists = new Map<string, Promise<ReadonlySet<string | undefined> | undefined>>();
   const list = ({ group, version, kind }: ObjectRef): Promise<ReadonlySet<string | undefined> | undefined> =>
     childClient.listMetadata({ group, version, kind }, { namespace, maxItems, signal }).then(

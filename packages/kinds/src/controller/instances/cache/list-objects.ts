@@ -12,10 +12,8 @@ export async function listObjectsOf(
   const namespaces = new Set(parents.map(({ object }) => object.metadata.namespace));
   const [namespace] = namespaces.size === 1 ? namespaces : [];
   const ids = parents.map(({ labels }) => labels[instanceLabel]);
-  const [ofKind, isAmong] = [
-    `${kindLabel}=${parents[0]?.labels[kindLabel]}`,
-    ids.length === 1 ? `=${ids}` : ` in (${ids})`,
-  ];
+  const ofKind = `${kindLabel}=${parents[0]?.labels[kindLabel]}`;
+  const isAmong = ids.length === 1 ? `=${ids}` : ` in (${ids})`;
   const children = `${ofKind},${instanceLabel}${isAmong}`;
   const generated = `${ofKind},${secretLabel}${isAmong},!${instanceLabel}`;
   const lists = resources.flatMap(({ group, version, kind, namespaced }) => {

@@ -31,7 +31,7 @@ export interface Cause {
    * - `already`: it was down for a reason of its own before this change.
    * - `settling`: it was still on its way to an earlier change.
    */
-  readonly wasDown: "broken" | "already" | "settling" | false;
+  readonly wasDown: Down;
   /** Whether the last pass has reported `Ready`. A revision that makes a child's condition fail breaks even a ready instance. */
   readonly wasReady: boolean;
   /** Whether the last pass has stalled with `ApplyFailed`. */
@@ -48,19 +48,16 @@ export interface Cause {
  */
 export type Direction = "forward" | "undo" | "rollback";
 
+export type Down = "broken" | "already" | "settling" | false;
+
 /** On a nested instance: the last generation that its parent has written without a tenant's edit. */
 export const indirectAnnotation = "slipway/indirect-edit";
 
-type RenderFacts = Pick<Rendered, "extent" | "reads" | "changed">;
+type Render = Pick<Rendered, "extent" | "reads" | "changed">;
 
 /** @param revision the one that has been rendered */
-export function causeOf(
-  instance: KubernetesObject,
-  revision: string,
-  rendered: RenderFacts,
-  definition: KindDefinition,
-): Cause {
-  const [from, rollout] = [appliedRevisionOf(instance), rolloutOf(definition, [])];
+export function causeOf(instance: KubernetesObject, revision: string, rendered: Render, kind: KindDefinition): Cause {
+  const [from, rollout] = [appliedRevisionOf(instance), rolloutOf(kind, [])];
   const isMove = from !== revision && from !== "";
   const isWholeRender = rendered.extent === "whole";
   const origin = {
@@ -76,7 +73,7 @@ export function causeOf(
     wasDown: troubleOf(instance, revision, isAskedFor(origin), rollout),
     wasReady: conditionOf(instance, "Ready")?.status === "True",
     wasRefused: stall?.status === "True" && stall.reason === "ApplyFailed",
-    isScaleOnly: isAskedFor(origin) && isScaled(instance, revision, rendered, definition),
+    isScaleOnly: isAskedFor(origin) && isScaled(instance, revision, rendered, kind),
   };
 }
 
@@ -110,7 +107,7 @@ function appliedGenerationOf(instance: KubernetesObject): number {
   return numberAt(instance, "status", "reconciled", "generation") ?? 0;
 }
 
-function changesOf(instance: KubernetesObject, revision: string, { reads, changed }: RenderFacts): Cause["by"] {
+function changesOf(instance: KubernetesObject, revision: string, { reads, changed }: Render): Cause["by"] {
   const { generation = 0, annotations } = instance.metadata;
   const [applied, indirect] = [appliedGenerationOf(instance), Number(annotations?.[indirectAnnotation])];
   const by = new Set<"tenant" | "parent" | "revision" | "reads">();
@@ -138,12 +135,7 @@ function pendingDirectionOf(instance: KubernetesObject, revision: string, rollou
   return revision === rollout.stable && (rollout.isWithdrawn || rollout.status.isReturn) ? "undo" : "rollback";
 }
 
-function troubleOf(
-  instance: KubernetesObject,
-  revision: string,
-  isAsked: boolean,
-  history: RevisionHistory,
-): Cause["wasDown"] {
+function troubleOf(instance: KubernetesObject, revision: string, isAsked: boolean, history: RevisionHistory): Down {
   const isNewRevision = textAt(instance, "status", "revision") !== revision;
   const state = isNewRevision ? undefined : revisionChangeOf(instance)?.state;
   if (isNewRevision ? isBroken(rolloutInstanceOf(instance), history) : state === "Recovering") return "broken";
@@ -152,16 +144,11 @@ function troubleOf(
 }
 
 /** Scaling changes the children and the values of charts, so a read of those is no further change. */
-function isScaled(
-  instance: KubernetesObject,
-  revision: string,
-  { changed }: RenderFacts,
-  definition: KindDefinition,
-): boolean {
+function isScaled(instance: KubernetesObject, revision: string, { changed }: Render, kind: KindDefinition): boolean {
   return (
-    definition.spec.scale !== undefined &&
+    kind.spec.scale !== undefined &&
     [...(changed ?? [])].every((sort) => ["observed", "children", "chart"].includes(sort)) &&
-    storedHooksOf(instance).record?.settings === digestOfSettings(instance, revision, definition)
+    storedHooksOf(instance).record?.settings === digestOfSettings(instance, revision, kind)
   );
 }
 

@@ -33,12 +33,9 @@ export class InstanceWriter {
   }
 
   /** Changes labels and annotations in one write. */
-  async mark(labels: Changes, annotations: Changes): Promise<void> {
-    const { metadata } = this.#instance;
-    const members = {
-      labels: changed(metadata.labels, labels),
-      annotations: changed(metadata.annotations, annotations),
-    };
+  async mark(labelChanges: Changes, changes: Changes): Promise<void> {
+    const { labels, annotations } = this.#instance.metadata;
+    const members = { labels: changed(labels, labelChanges), annotations: changed(annotations, changes) };
     this.#kind.instances.wrote(await this.#write(members));
   }
 

@@ -36,12 +36,9 @@ import { retainsData } from "./retains-data.ts";
 const LISTED = "its resource is in holdsData";
 
 /** Finds the data that keeps a child from being deleted. What is marked `slipway/prune` does not count. */
-export async function findDataToKeep(
-  child: KubernetesObject,
-  { recorded, kind }: PassContext,
-): Promise<FoundData | undefined> {
+export async function findDataToKeep(child: KubernetesObject, context: PassContext): Promise<FoundData | undefined> {
   if (hasPruneConsent(child)) return undefined;
-  return new DataSearch(kind, hasPruneConsent).find(child, recorded.get(keyOf(child)));
+  return new DataSearch(context.kind, hasPruneConsent).find(child, context.recorded.get(keyOf(child)));
 }
 
 /** Finds a child's data, whatever its marks say. */
@@ -65,12 +62,9 @@ export function findLostData(
 }
 
 /** Notes in the records which children the author has listed, so that code which drops both a child and its entry deletes nothing. */
-export function withListedData(
-  children: readonly ChildRecord[],
-  { revision, kind }: PassContext,
-): readonly ChildRecord[] {
-  const { definition, kinds } = kind.state;
-  const listed = [...(revision.code.holdsData ?? []), ...(definition.spec.holdsData ?? [])];
+export function withListedData(children: readonly ChildRecord[], context: PassContext): readonly ChildRecord[] {
+  const { definition, kinds } = context.kind.state;
+  const listed = [...(context.revision.code.holdsData ?? []), ...(definition.spec.holdsData ?? [])];
   if (listed.length === 0) return children;
   const isListed = (child: ChildRecord): boolean =>
     child.prune === undefined && listed.includes(resourceNameOf(refOfChild(child), kinds));

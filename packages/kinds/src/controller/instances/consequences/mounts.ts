@@ -52,10 +52,8 @@ export async function examineMounts({ targets, hooks }: PreparedPass, context: P
   const ending = findUnmounted(before, [...wanted, ...staying], parent.fieldManager);
   if (ending.length === 0) return unchanged;
 
-  const claims = await readClaims(
-    ending.map(({ claim }) => claim),
-    context,
-  );
+  const refs = ending.map(({ claim }) => claim);
+  const claims = await readClaims(refs, context);
   const lost = ending
     .filter(({ claim }) => claims.has(formatObjectKey(claim)))
     .sort((a, b) => byCodeUnit(a.claim.name, b.claim.name));

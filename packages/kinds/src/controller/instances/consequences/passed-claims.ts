@@ -1,5 +1,5 @@
 /** What the claims of a dropped workload mean for its deletion. */
-import { findUnmounted, mountsOf } from "@slipway/deploy/engine";
+import { findUnmounted, type Mount, mountsOf } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject, type ObjectKey, objectsAt, textAt, textsAt } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
 import type { PassContext } from "../context.ts";
@@ -22,29 +22,20 @@ export async function findPassedClaims(
   const templates = objectsAt(live, "spec", "volumeClaimTemplates").map((each) => textAt(each, "metadata", "name"));
   const mountsAll = templates.every((name) => mounts.some(({ volume }) => volume === name));
   const present = new Map(context.cached.map((each) => [keyOf(each), each]));
+  const isExclusive = (key: ObjectKey): boolean =>
+    /^ReadWriteOnce(?:Pod)?$/.test(textsAt(present.get(key), "spec", "accessModes").join());
   const exclusive = mounts
     .flatMap(({ claim, isServed }) => (isServed ? formatObjectKey(claim) : []))
-    .filter((key) =>
-      textsAt(present.get(key), "spec", "accessModes")
-        .join()
-        .match(/^ReadWriteOnce(?:Pod)?$/),
-    );
+    .filter(isExclusive);
   const heir = wanted.find(
     (each) =>
       !present.has(keyOf(each)) &&
       mountsOf(each).some(({ claim, isServed }) => isServed && exclusive.includes(formatObjectKey(claim))),
   );
   const unmounted = findUnmounted([live], wanted, context.parent.fieldManager);
-  const claims = await readClaims(
-    unmounted.flatMap(({ claim, isFromTemplate }) => (isFromTemplate ? claim : [])),
-    context,
-  );
-  return {
-    hasPassedClaims:
-      mountsAll &&
-      unmounted.every(({ claim }) =>
-        mayUnmount(claim, wanted.concat(claims.get(formatObjectKey(claim)) ?? []), context),
-      ),
-    heir: heir && keyOf(heir),
-  };
+  const ofTemplates = unmounted.flatMap(({ claim, isFromTemplate }) => (isFromTemplate ? claim : []));
+  const claims = await readClaims(ofTemplates, context);
+  const isReleased = ({ claim }: Mount): boolean =>
+    mayUnmount(claim, wanted.concat(claims.get(formatObjectKey(claim)) ?? []), context);
+  return { hasPassedClaims: mountsAll && unmounted.every(isReleased), heir: heir && keyOf(heir) };
 }

@@ -15,10 +15,8 @@ import { mayHoldData } from "../secrets/generated-secret.ts";
 const why = "the instance is deleted";
 
 /** Announces a child that the instance's finalizer is about to delete. */
-export async function announceFinalized(
-  child: KubernetesObject,
-  { instance, deletion, kind }: InstancePass,
-): Promise<void> {
+export async function announceFinalized(child: KubernetesObject, pass: InstancePass): Promise<void> {
+  const { instance, deletion, kind } = pass;
   const recorded = findRecord(instance, child);
   if (deletion?.examined.has(child.metadata.uid) || !isWorthSearching(child, recorded, kind)) return;
   await announceDeletion(child, await findDataToAnnounce(child, recorded, kind), why, instance, kind);

@@ -1,7 +1,6 @@
 /** Moves a child, without deleting it, from an instance to one that it nests. */
 
 import type { Target } from "@slipway/deploy";
-import type { Parent } from "@slipway/deploy/engine";
 import { builtInScope, type KubernetesObject, objectsAt, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { metadataPatch } from "@slipway/objects/facts";
@@ -13,17 +12,16 @@ import type { Written } from "../apply/write-children.ts";
 import { resourceNameOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { ancestorsOf } from "../cluster/ancestors.ts";
+import type { PassContext } from "../context.ts";
 
-/**
- * Takes over the objects that an instance above `parent` no longer renders. Its next apply replaces their labels and owner.
- *
- * @returns `listed` if one of them is still listed above, which a status that lags may explain, and `foreign` if one is nobody's there
- */
+/** `listed`: an instance above still lists one of them, which a status that lags may explain. `foreign`: one is nobody's there. */
+type Handover = "taken" | "listed" | "foreign";
+
+/** Takes over the objects that an instance above no longer renders. The next apply replaces their labels and owner. */
 export async function takeFromAbove(
   objects: readonly KubernetesObject[],
-  parent: Parent,
-  kind: RunningKind,
-): Promise<"taken" | "listed" | "foreign"> {
+  { parent, kind }: PassContext,
+): Promise<Handover> {
   const ancestors = await ancestorsOf(parent.object, kind);
   const formers = objects.map((object) => ancestors.find((each) => isManagedBy(each, object)));
   if (formers.includes(undefined)) return "foreign";

@@ -55,10 +55,8 @@ export async function findDropped(
 }
 
 /** What is known about a dropped child before the pass has written anything. */
-export function dropFactsOf(
-  live: KubernetesObject,
-  { cause, recorded, rendered }: PassContext,
-): Omit<DropFacts, "others"> {
+export function dropFactsOf(live: KubernetesObject, context: PassContext): Omit<DropFacts, "others"> {
+  const { cause, recorded, rendered } = context;
   const isUnlisted = rendered.unlisted?.has(live.metadata.uid) === true;
   return { live, recorded: recorded.get(keyOf(live)), cause, readsCluster: mayVary(rendered.reads), isUnlisted };
 }

@@ -61,11 +61,8 @@ export async function findLeftClaims(written: Written, children: ChildRecords): 
 }
 
 /** A claim that has lost its mount is named until it is gone or a server mounts it again, even if it is rendered or a tenant's own. */
-async function findUnmountedClaims(
-  known: Findings,
-  left: Findings,
-  { plan, problems, context }: Written,
-): Promise<Findings> {
+async function findUnmountedClaims(known: Findings, left: Findings, written: Written): Promise<Findings> {
+  const { plan, problems, context } = written;
   const lost = plan.unmounted.filter(({ workload }) => !problems.some(({ target }) => target.key === keyOf(workload)));
   const named = [...known, ...lost.map(findingOfUnmount)].filter((each) => each.reason === "ClaimUnmounted");
   if (named.length === 0) return [];

@@ -44,9 +44,6 @@ export function compareOutputs(
     present.some(([input, digest]) => applied.get(input) !== digest) &&
     !storedHooksOf(instance).record?.phase.owed.length;
   const upgradeJobs = fetched.flatMap(({ output }) => output?.upgradeJobs ?? []);
-  return {
-    digests: [...(isPostponed ? applied : present)].map((pair) => pair.join("=")).join(" "),
-    isPostponed,
-    upgradeJobs,
-  };
+  const digests = [...(isPostponed ? applied : present)].map((pair) => pair.join("=")).join(" ");
+  return { digests, isPostponed, upgradeJobs };
 }

@@ -108,13 +108,8 @@ async function withResolver<Result>(
   const { name = "", namespace = "", uid } = parent.object.metadata;
   const spec = await kind.specs.specOf(parent.object, revision, kind.state.crd);
   if (typeof spec === "string") throw new RenderFailure("RenderFailed", spec);
-  const input = {
-    name,
-    uid,
-    spec,
-    publicNames: publicNamesOf(kind.state.definition.spec, name),
-    ...knownStateOf(request),
-  };
+  const publicNames = publicNamesOf(kind.state.definition.spec, name);
+  const input = { name, uid, spec, publicNames, ...knownStateOf(request) };
   const source = clusterSource({ client, kinds: kind.state.kinds, signal, onRead });
   const options = {
     renderer,

@@ -3,7 +3,6 @@
 import { isLostRace } from "@slipway/controller";
 import { type ChildRecord, jobSpecOf } from "@slipway/deploy/engine";
 import {
-  type ApiResource,
   groupOf,
   isJsonObject,
   type JsonObject,
@@ -89,11 +88,8 @@ export function placeOf(instance: KubernetesObject, child: JsonValue | undefined
 }
 
 /** The records of the children of which the backup knows more than their objects show, and the status nothing. */
-export function restoredChildren(
-  instance: KubernetesObject,
-  rendered: Rendered,
-  kinds: readonly ApiResource[],
-): readonly ChildRecord[] {
+export function restoredChildren(instance: KubernetesObject, rendered: Rendered, kind: RunningKind): ChildRecord[] {
+  const { kinds } = kind.state;
   const record = restoredRecordOf(instance);
   if (record === undefined) return [];
   const known = new Set(objectsAt(instance, "status", "children").map((child) => placeOf(instance, child)));

@@ -50,14 +50,6 @@ function nestedRecordOf(instance: KubernetesObject): NestedRecord | undefined {
   return children.length > 0 || hooks || secret || awaited ? { children, hooks, secret, awaited } : undefined;
 }
 
-function isEntryOf(
-  child: RecordedChild,
-  { apiVersion, kind, metadata: { namespace, name } }: KubernetesObject,
-): boolean {
-  const isSameKind = child.kind === kind && groupOf(child.apiVersion) === groupOf(apiVersion);
-  return isSameKind && child.name === name && (child.namespace ?? namespace) === namespace;
-}
-
 /**
  * Makes a new nested instance a restored one, if an instance above it is restored and something of its own is back. Otherwise it
  * is empty, and is installed like any other.
@@ -112,4 +104,9 @@ async function findAbove(
     return { ...nested, namespace: namespace === object.metadata.namespace ? record.namespace : namespace };
   }
   return undefined;
+}
+
+function isEntryOf(child: RecordedChild, { apiVersion, kind, metadata }: KubernetesObject): boolean {
+  const isSameKind = child.kind === kind && groupOf(child.apiVersion) === groupOf(apiVersion);
+  return isSameKind && child.name === metadata.name && (child.namespace ?? metadata.namespace) === metadata.namespace;
 }

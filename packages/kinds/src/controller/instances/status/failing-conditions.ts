@@ -116,11 +116,8 @@ function failingAmong(seen: readonly Seen[]): readonly Seen[] {
 function withRegression(finding: Failing, regressedAt: string, { kind, host }: PassContext): Failing {
   if (regressedAt === "") return finding;
   const leftMs = Date.parse(regressedAt) + kind.deadlineMs - host.now().getTime();
-  return {
-    ...finding,
-    regressedAt,
-    ...(leftMs > 0 ? { recheckMs: leftMs } : { overdue: "true", recheckMs: unwatched.recheckMs }),
-  };
+  if (leftMs > 0) return { ...finding, regressedAt, recheckMs: leftMs };
+  return { ...finding, regressedAt, overdue: "true", recheckMs: unwatched.recheckMs };
 }
 
 function blameFactsOf({ parent: { object: instance }, revision, host, kind }: PassContext): BlameFacts {

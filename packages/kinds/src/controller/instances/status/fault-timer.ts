@@ -20,10 +20,7 @@ export class FaultTimer {
     const lastedMs = nowMs - this.#present.sinceMs;
     const isLasting = lastedMs >= (fault === "outage" ? deadlineMs : briefFaultMs);
     if (isLasting || (stall?.status === "True" && stall.reason === report.outcome.reason)) return report;
-    return {
-      ...report,
-      outcome: reconciling("Waiting", report.outcome.message),
-      recheckMs: Math.max(lastedMs / 2, 500),
-    };
+    const outcome = reconciling("Waiting", report.outcome.message);
+    return { ...report, outcome, recheckMs: Math.max(lastedMs / 2, 500) };
   }
 }

@@ -21,13 +21,8 @@ export function rankFindings(found: Findings, isLate = false): Ranking {
   const notes = sorted.filter((each) => informs(each) && !(lead && rows[each.reason].onlyIfReady));
   if (lead === undefined) {
     const message = ["All children are ready", ...sentencesOf(notes)].join(". ");
-    const recheckMs = earliestOf(notes);
-    return {
-      outcome: { state: "ready", reason: "Ready", message },
-      findings: notes,
-      polls: recheckMs !== undefined,
-      recheckMs,
-    };
+    const [outcome, recheckMs] = [{ state: "ready", reason: "Ready", message } as const, earliestOf(notes)];
+    return { outcome, findings: notes, polls: recheckMs !== undefined, recheckMs };
   }
   const { stalls, waits = "Waiting", expires, hasNotes, isWatched } = rows[lead.reason];
   // A child that is not ready is the likely reason why a value is missing.

@@ -70,6 +70,7 @@ function wishesOf(
   live: KubernetesObject | undefined,
   { parent, kind, upcomingValues }: PassContext,
 ): readonly Wish[] {
+  const instance = instanceNameOf(parent.object, kind.name);
   const upcoming = upcomingValues?.upcoming.get(target.key) ?? [];
   return [...uniqueValuesOf(target.body), ...upcoming].map((value) => {
     const isReserved = upcoming.includes(value) || undefined;
@@ -78,14 +79,7 @@ function wishesOf(
       live !== undefined &&
       (upcomingValues ? isReserved && action === "unchanged" : hasUnmarked(live, target.body, value)) &&
       wasApplied(live, parent.object);
-    return {
-      instance: instanceNameOf(parent.object, kind.name),
-      value,
-      child: target.ref,
-      live,
-      isReserved,
-      predatesMark,
-    };
+    return { instance, value, child: target.ref, live, isReserved, predatesMark };
   });
 }
 
@@ -122,10 +116,8 @@ export async function take(request: UniqueRequest, { options }: RunningKind): Pr
 }
 
 /** A user's preview may lack the right to read grants. */
-async function readGrant(
-  value: string,
-  { options: { grants, client, signal } }: RunningKind,
-): Promise<Grant | undefined> {
+async function readGrant(value: string, { options }: RunningKind): Promise<Grant | undefined> {
+  const { grants, client, signal } = options;
   if (grants !== undefined) return grants.get(value);
   const ref = { ...controllerRevisions, namespace: kindsNamespace, name: grantNameOf(value) };
   const stored = await client.get(ref, { signal }).catch(ifForbidden(() => undefined));

@@ -31,18 +31,21 @@ import { deleteCopy } from "./delete-copy.ts";
 import type { UniqueRequest } from "./request-values.ts";
 import { hasLive } from "./who-may-use.ts";
 
-/** @param applied the children that are in their wanted state */
-export async function settleValues(
-  requests: readonly UniqueRequest[],
-  applied: ReadonlyMap<ObjectKey, unknown>,
-  context: PassContext,
-): Promise<Findings> {
+interface Applied {
+  readonly context: PassContext;
+  readonly plan: { readonly requests: readonly UniqueRequest[] };
+  /** Of the children that are in their wanted state. */
+  readonly entries: ReadonlyMap<ObjectKey, unknown>;
+}
+
+export async function settleValues(applied: Applied): Promise<Findings> {
+  const { plan, context } = applied;
   const { parent, cause, writer, kind } = context;
   const findings: Finding[] = [];
   for (const value of kind.options.grants?.valuesOf(parent.labels[instanceLabel] ?? "") ?? []) {
-    if (cause.isWholeRender) findings.push(...(await release(value, requests, applied, context)));
+    if (cause.isWholeRender) findings.push(...(await release(value, applied)));
   }
-  const awaited = requests.filter(({ standing }) => standing === "taken" || standing === "duplicate");
+  const awaited = plan.requests.filter(({ standing }) => standing === "taken" || standing === "duplicate");
   for (const request of awaited) findings.push(...(await awaitValue(request, context)));
   const values = awaited.map(({ value }) => value);
   const note = formatAwaited(parent.object, values);
@@ -71,23 +74,18 @@ async function awaitValue(request: UniqueRequest, { parent, secrets, kind }: Pas
 }
 
 /** Takes the children out of a grant that are neither rendered with the value nor have it in the cluster. The grantee leaves with its last. */
-async function release(
-  value: string,
-  requests: readonly UniqueRequest[],
-  applied: ReadonlyMap<ObjectKey, unknown>,
-  context: PassContext,
-): Promise<Findings> {
+async function release(value: string, { plan, entries, context }: Applied): Promise<Findings> {
   const { parent, kind, client, signal } = context;
   const { grants } = kind.options;
   const grant = grants?.get(value);
   const grantee = grant?.grantees.find((each) => isSameInstance(each, instanceNameOf(parent.object, kind.name)));
   if (grant === undefined || grantee === undefined) return [];
-  const wanted = requests.flatMap((each) => (each.value === value ? formatObjectKey(each.child) : []));
+  const wanted = plan.requests.flatMap((each) => (each.value === value ? formatObjectKey(each.child) : []));
   if (grantee.isReserved && wanted.length === 0 && mayBeMarkedLater(context)) return [unwatched];
   const stays = async (ref: ObjectRef): Promise<boolean> => {
     if (wanted.includes(formatObjectKey(ref))) return true;
     const live = await readListed(ref, client, signal);
-    return live !== undefined && hasLive(grantee, live, grant, applied.has(formatObjectKey(ref)));
+    return live !== undefined && hasLive(grantee, live, grant, entries.has(formatObjectKey(ref)));
   };
   const kept: ObjectRef[] = [];
   for (const ref of grantee.children)

@@ -3,19 +3,16 @@
 import type { Target } from "@slipway/deploy";
 import type { Reader } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectKey } from "@slipway/objects";
-import { keyOf } from "@slipway/objects/facts";
 import type { KindDefinition } from "../../../definition/kind-definition.ts";
 import type { Revision } from "../../../definition/revision.ts";
-import { idOf, instanceNameOf } from "../../../record/grant.ts";
 import { hasUnmarked, showsValue, uniqueValuesOf } from "../../../record/unique-values.ts";
 import type { KindRevisions } from "../../../rollout-model/assignment.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { faultOf } from "../cluster/faults.ts";
-import { type PassContext, renderContext } from "../context.ts";
+import { type PassContext, renderContext, type UpcomingValues } from "../context.ts";
 import { isProvisional } from "../render/extent.ts";
 import { requestFor } from "../render/render-request.ts";
 import { prepareIfValid } from "../targets.ts";
-import { judgeWish, take, wasApplied } from "./request-values.ts";
 
 /** The revision that an instance is going to get, if that may have marks. */
 export function upcomingRevisionOf(
@@ -29,48 +26,17 @@ export function upcomingRevisionOf(
 }
 
 /** What a pass needs in order to take and release values. */
-export async function findUpcomingValues(
-  next: Revision | undefined,
-  context: PassContext,
-): Promise<PassContext["upcomingValues"]> {
+export async function findUpcomingValues(next: Revision | undefined, context: PassContext): Promise<UpcomingValues> {
   const { parent, revision, kind, reader } = context;
   const later = next && (await renderWith(next, parent.object, kind, reader));
   const marked = markedIn(later);
-  const upcoming = marked.length === 0 ? new Map() : findUpcoming(prepareIfValid(context).targets, marked);
+  const upcoming = marked.length === 0 ? new Map() : findUnmarked(prepareIfValid(context).targets, marked);
   const known = later && !isProvisional(later.rendered) ? [later.revision.name] : [];
   return { upcoming, revisions: [revision.name, ...known] };
 }
 
-/** Gives an instance the values that its children have live, and that only the next revision marks. */
-export async function reserveValues(
-  instance: KubernetesObject,
-  { running, next }: Readonly<Record<"running" | "next", Revision>>,
-  kind: RunningKind,
-  reader: Reader,
-): Promise<void> {
-  const marked = markedIn(await renderWith(next, instance, kind, reader));
-  const granted = kind.options.grants?.valuesOf(idOf(instanceNameOf(instance, kind.name))) ?? [];
-  const hasAll = marked.flatMap(({ body }) => uniqueValuesOf(body)).every((value) => granted.includes(value));
-  const present = hasAll ? undefined : await renderWith(running, instance, kind, reader);
-  if (present === undefined) return;
-  const { targets } = prepareIfValid(present);
-  const upcoming = findUpcoming(targets, marked);
-  for (const { key, ref: child, body } of targets) {
-    const live = present.cached.find((each) => keyOf(each) === key);
-    if (live === undefined || !wasApplied(live, instance)) continue;
-    for (const value of upcoming.get(key) ?? []) {
-      if (showsValue(body, value) && !showsValue(live, value)) continue; // an edit that is not applied
-      const wish = { instance: instanceNameOf(instance, kind.name), value, child, live, predatesMark: true };
-      await take(await judgeWish({ ...wish, isReserved: true }, instance, kind), kind);
-    }
-  }
-}
-
 /** For each present child, the values that it has unmarked. The next revision may give it another name. */
-function findUpcoming(
-  present: readonly Target[],
-  marked: readonly Target[],
-): ReadonlyMap<ObjectKey, readonly string[]> {
+export function findUnmarked(present: readonly Target[], marked: readonly Target[]): UpcomingValues["upcoming"] {
   const upcoming = new Map<ObjectKey, readonly string[]>();
   for (const { key, ref, body } of marked) {
     for (const value of uniqueValuesOf(body)) {
@@ -84,7 +50,7 @@ function findUpcoming(
   return upcoming;
 }
 
-async function renderWith(
+export async function renderWith(
   revision: Revision,
   instance: KubernetesObject,
   kind: RunningKind,
@@ -97,7 +63,7 @@ async function renderWith(
   return context === undefined || "state" in context ? undefined : context;
 }
 
-function markedIn(context: PassContext | undefined): readonly Target[] {
+export function markedIn(context: PassContext | undefined): readonly Target[] {
   return context === undefined
     ? []
     : prepareIfValid(context).targets.filter(({ body }) => uniqueValuesOf(body).length > 0);

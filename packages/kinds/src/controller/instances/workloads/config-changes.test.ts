@@ -54,7 +54,7 @@ async function play(workload: Target, history: string, by = ["tenant"]) {
     const options = {
       ...shared,
       recorded,
-      kind: { ...kind, options: { childClient: { get: async () => secret } } },
+      kind: { ...kind, readChild: async () => secret },
     } as never;
     const { targets, followed } = await followConfig([workload, ...rendered], live, options);
     const stale = await findStalePods(workload, live, options);

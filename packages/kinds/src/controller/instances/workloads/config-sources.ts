@@ -41,16 +41,11 @@ export function configSourcesOf(workload: KubernetesObject): readonly ConfigSour
     ([name, same]) => {
       const [{ group, kind, namespace }] = same;
       const ref = { group, version: "v1", kind, namespace, name: same[0].name };
-      const entries = same.map(({ holder: reference }) => entriesOf(reference));
+      const entries = same.map(({ holder }) => entriesOf(holder));
       const reads = (entry: string): boolean => entries.some((some) => some.length === 0 || some.includes(entry));
-      return {
-        ref,
-        key: formatObjectKey(ref),
-        name,
-        reads,
-        required: same.flatMap(({ holder: reference }) => (reference.optional === true ? [] : entriesOf(reference))),
-        isOptional: same.every(({ holder: reference }) => reference.optional === true),
-      };
+      const required = same.flatMap(({ holder }) => (holder.optional === true ? [] : entriesOf(holder)));
+      const isOptional = same.every(({ holder }) => holder.optional === true);
+      return { ref, key: formatObjectKey(ref), name, reads, required, isOptional };
     },
   );
 }

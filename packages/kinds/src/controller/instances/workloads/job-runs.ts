@@ -57,10 +57,8 @@ export function recordRuns(
 }
 
 function upgradeOf({ parent, revision, rendered: { children, charts }, kind }: PassContext): readonly string[] {
-  return [
-    digestOfSettings(parent.object, revision.name, kind.state.definition),
-    digestOfAll([charts?.digests ?? "", ...children.map(({ value }) => value.toJSON())]),
-  ];
+  const outputs = digestOfAll([charts?.digests ?? "", ...children.map(({ value }) => value.toJSON())]);
+  return [digestOfSettings(parent.object, revision.name, kind.state.definition), outputs];
 }
 
 function workOf({ body }: Target): string {
