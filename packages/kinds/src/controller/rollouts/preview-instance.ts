@@ -35,7 +35,7 @@ import { findingOfRefusal } from "../instances/status/refusals.ts";
 import { sentencesOf } from "../instances/status/wording.ts";
 import { keptPodsOf } from "../instances/workloads/old-template.ts";
 import { checkPods } from "./check-pods.ts";
-import { findNewHookNames } from "./name-clashes.ts";
+import { findNewHookNames } from "./new-hook-names.ts";
 import type { AddRunningSecrets } from "./running-secrets.ts";
 import { describeMovedSubPaths } from "./sub-paths.ts";
 
