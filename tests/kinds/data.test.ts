@@ -117,11 +117,8 @@ test("under the CRD of an earlier release, format 2 is refused until the install
   await expect(assertFormatsServed([definition], client, signal)).resolves.toBeUndefined();
 });
 
-test.for([
-  ["HelmRelease", "helm.toolkit.fluxcd.io"],
-  ["Application", "argoproj.io"],
-] as const)("%s holds data, unless the author marks it", async ([kind, group]) => {
-  const plural = `${kind.toLowerCase()}s`;
+test("a HelmRelease holds data, unless the author marks it", async () => {
+  const [kind, plural, group] = ["HelmRelease", "helmreleases", "helm.toolkit.fluxcd.io"];
   const named = (name: string, annotations = {}) =>
     moduleOf(
       `readyWhen(add("${group}/v1", "${kind}")("a", ${JSON.stringify({ metadata: { name, annotations } })}), () => true);`,

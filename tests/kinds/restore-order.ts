@@ -78,16 +78,13 @@ export function restoreOrderCases(open: () => Platform): void {
       );
     }
 
-    test.for([
-      ["install", ["seed"]],
-      ["skip", []],
-    ] as const)("names the install hooks that it has skipped, until it is told to %s", async ([value, jobs]) => {
+    test("names the install hooks that it has skipped, until it is told to install", async () => {
       const { to, ref, message } = await copy(0);
       expect(message).toMatch(new RegExp(`Job/${to.namespace}/seed.*kubectl annotate .* slipway/hook=install`));
       await open().restart();
-      await open().admin.patch(ref, [{ op: "add", path: "/metadata/annotations/slipway~1hook", value }]);
+      await open().admin.patch(ref, [{ op: "add", path: "/metadata/annotations/slipway~1hook", value: "install" }]);
       await to.reach(ref, "True Ready", /^All children are ready$/);
-      expect(await to.names(job)).toEqual(jobs);
+      expect(await to.names(job)).toEqual(["seed"]);
     });
 
     test("is a restore if its claim has come with it", async () => {

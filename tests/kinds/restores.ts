@@ -299,6 +299,7 @@ async function replacePublisher(platform: Platform): Promise<PublishedKind> {
     });
   await publish(JSON.parse(JSON.stringify(spec.schema).replace('"note"', '"remark"')));
   await app.reach(app.ref, "False IncompatibleSchema, stalled", "spec.note would be removed");
+  expect(await app.get(app.ref)).toMatchObject({ status: { removesUsedField: true } });
   await publish(spec.schema);
   expect((await app.reach(app.ref, "True Ready")).spec).toEqual({ ...spec, bundle });
   return app;

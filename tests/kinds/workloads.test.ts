@@ -67,17 +67,6 @@ test("a Job with the selected labels does not stand in for the Deployment behind
   expect(messageOf(await cluster.publish(kindWith(body)))).toContain("matches no pod");
 });
 
-test("a Job whose volume is missing does not hold up its fix", async () => {
-  const body = `const volumes = spec.isFixed ? [] : [{ name: "a", secret: { secretName: "typo" } }];
-    const pod = { restartPolicy: "Never", containers: [{ name: "a", image: "a" }], volumes };
-    add("batch/v1", "Job")(spec.isFixed ? "fixed" : name, { spec: { template: { spec: pod } } });`;
-  await using cluster = await startWith([kindWith(body, "rollout: { progressDeadlineSeconds: 90_000 },")]);
-  await cluster.reach(job, isActive);
-  cluster.clock.advance(30_000);
-  await cluster.edit(refs.thing, { spec: { isFixed: true } });
-  expect(isReady(await cluster.reach(refs.thing, isReady))).toBe(true);
-});
-
 test("the plan and the instance name pods that keep old values, until they are replaced", async () => {
   const withMode = (mode: string) =>
     kindWith(`settings("a", { data: { MODE: spec.mode ?? "${mode}", UNREAD: spec.unread ?? "" } });

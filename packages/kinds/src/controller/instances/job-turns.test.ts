@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { type BeginFacts, mayBegin } from "./job-turns.ts";
+import { fakePass, object, ownedBy } from "../../../../../tests/support/fake-pass.ts";
+import { emptyRecord, phaseOwing } from "../../record/hook-record.ts";
+import { type BeginFacts, mayBegin, turnOfActions } from "./job-turns.ts";
 
 const changing = { isHookBusy: false, pending: [], isTaken: false, isChanging: true, isStuck: false, isNested: false };
 
@@ -15,4 +17,26 @@ test.each<[string, Partial<BeginFacts>, boolean]>([
   ["below a parent whose hook is still to come", { isNested: true, pending: ["post-upgrade"] }, false],
 ])("whether an action begins %s", (_, facts, expected) => {
   expect(mayBegin({ ...changing, ...facts })).toBe(expected);
+});
+
+const db = object("StatefulSet/db");
+const containerStatuses = [{ state: { waiting: { reason: "ImagePullBackOff" } } }];
+const cluster = [ownedBy(db, object("Pod/db-0", { status: { containerStatuses } }))];
+const upgrading = { phase: phaseOwing(["pre-upgrade", "post-upgrade"]) };
+
+test.for<[string, object, object, number, boolean]>([
+  ["is at rest", {}, {}, 0, true],
+  ["is being upgraded", upgrading, {}, 599, false],
+  ["has yet to be ready after a restore", { inherited: { isSettling: true } }, {}, 0, false],
+  ["has passed the deadline of its upgrade", upgrading, {}, 600, true],
+  ["has a refused child in its upgrade", upgrading, { problems: [{ is: "refused" }] }, 0, true],
+  ["has a failed child in its upgrade", upgrading, { waitingFor: { hasFailed: true } }, 0, true],
+  ["has just got a pod that cannot start", upgrading, { waitingFor: { live: db } }, 1, false],
+  ["has had that pod for a while", upgrading, { waitingFor: { live: db } }, 60, true],
+  ["wants a name that is taken", {}, { problems: [{ is: "foreign" }] }, 0, false],
+  ["wants a value that is taken", {}, { problems: [{ is: "value taken" }] }, 0, false],
+])("whether it is an action's turn if the instance %s", async ([, record, found, waitedSeconds, expected]) => {
+  const hooks = { store: { record: { ...emptyRecord, ...record } }, runner: { state: "idle", pending: () => [] } };
+  const judged = { problems: [], ...found, context: { ...fakePass({ cluster }), waitedMs: waitedSeconds * 1000 } };
+  expect(await turnOfActions(hooks as never, judged as never)(false)).toBe(expected);
 });

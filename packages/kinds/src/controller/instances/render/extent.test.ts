@@ -1,0 +1,16 @@
+import { expect, test } from "vitest";
+import { extentOf, isProvisional, listsAll } from "./extent.ts";
+
+test.for([
+  [{}, { listsAll: true, runsHooks: true }],
+  [{ lacksValue: true }, { listsAll: false, runsHooks: false }],
+  [{ lacksKind: true }, { listsAll: false, runsHooks: true }],
+  [{ isPostponed: true }, { listsAll: true, runsHooks: false }],
+  [
+    { isPostponed: true, lacksKind: true },
+    { listsAll: false, runsHooks: false },
+  ],
+] as const)("a render with %o: %o", ([gaps, expected]) => {
+  const extent = extentOf({ lacksValue: false, lacksKind: false, isPostponed: false, ...gaps });
+  expect({ listsAll: listsAll({ extent }), runsHooks: !isProvisional({ extent }) }).toEqual(expected);
+});
