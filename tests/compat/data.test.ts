@@ -6,6 +6,7 @@ import { HttpsClient } from "../support/control-plane-process.ts";
 import { type DevRun, startDev, startServing } from "../support/dev-run.ts";
 import { expectServed, expectSetKept } from "./data-checks.ts";
 import { type Fixture, readFixtures, unpack } from "./data-fixture.ts";
+import { releases } from "./releases.ts";
 
 let folder: string;
 beforeEach(() => {
@@ -20,6 +21,10 @@ const fixtures = readFixtures();
 
 const dev = ({ flags }: Fixture, ...args: string[]): Promise<DevRun> =>
   startDev(folder, ["--data", "data", "--definitions", "definitions", ...flags, ...args]);
+
+test("every release has a fixture", () => {
+  expect(fixtures.map(({ release }) => release).sort()).toEqual(releases.toSorted());
+});
 
 describe.for(fixtures)("the data folder of $release", (fixture) => {
   beforeEach(() => unpack(fixture.files, folder));
@@ -85,7 +90,7 @@ describe.for(fixtures)("the data folder of $release", (fixture) => {
 
 test("an example yields to a definition of its kind, and stays deleted when a later release changes it", async () => {
   const withExamples = ["dev", "--port", "0", "--data", "data", "--workloads", "none"];
-  const fixture = fixtures[0] as Fixture;
+  const fixture = fixtures.find(({ release }) => release === "8d24727") as Fixture;
   unpack(fixture.files, folder);
   rmSync(join(folder, "data"), { recursive: true });
   const file = join(folder, "definitions/redis.yaml");
