@@ -12,6 +12,8 @@ const isLasting = ({ kind, metadata }: Live) =>
 export function sparesOrphans(world: World): void {
   // reference/hooks.md: "`--cascade=orphan` on an instance that is already being deleted may come too late to keep its children."
   const undecided = new Set<string | undefined>();
+  /** The children that a pass has created when their instance was already gone. They were never there to be orphaned. */
+  const late = new Set<string | undefined>();
   world.onChange((before, after) => {
     const object = (after ?? before) as Live;
     const { uid, finalizers = [], deletionTimestamp } = object.metadata;
@@ -20,7 +22,9 @@ export function sparesOrphans(world: World): void {
       world.orphaning.add(uid);
       if (before?.metadata.deletionTimestamp) undecided.add(uid);
     }
-    if (!isLasting(object) || (after && !deletionTimestamp) || world.removed.has(uid)) return;
+    const hasInstance = () => world.all("App").some(({ metadata }) => metadata.uid === controllerOf(object));
+    if (before === undefined && world.orphaning.has(controllerOf(object)) && !hasInstance()) late.add(uid);
+    if (!isLasting(object) || late.has(uid) || (after && !deletionTimestamp) || world.removed.has(uid)) return;
     const owner = world.lastOwners.get(uid);
     if (owner === undefined) world.fail("a restored child waits for its instance", `${nameOf(object)} was deleted`);
     else if (world.orphaning.has(owner) && !undecided.has(owner))

@@ -83,6 +83,23 @@ export const examples: readonly WrittenHistory[] = [
     ],
     reaches: ["No longer wanted", "STEP edit", "delete ConfigMap west/b-extra"],
   },
+  {
+    name: "a child that is created after an orphan deletion has ended is collected",
+    timing: 67,
+    steps: [order("west/b", {}, 25), ["delete", { at, how: "Orphan" }, 0]],
+    reaches: ["App west/b is gone", "apply ConfigMap west/b"],
+  },
+  {
+    name: "a restored instance that is paused gets its revision back when its pause ends",
+    timing: 20,
+    steps: [
+      ...orderAll("west/b"),
+      ["pause", { at, isPaused: true }, 300],
+      ["restore", { namespace: "west", keepsManagers: true, fromGit: false, atRest: true }, 0],
+      ["pause", { at, isPaused: false }, 0],
+    ],
+    reaches: ["App west/b is gone", "App west/b is undefined Unknown Paused", "STEP pause", "App west/b is apps-"],
+  },
   laterInstanceWaits("it is repaired", ["edit", { at, field: "image", value: "web:1" }, 0]),
   laterInstanceWaits("the rollout is resumed", ["resume", { skip: [] }, 0]),
   {

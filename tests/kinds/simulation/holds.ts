@@ -20,6 +20,8 @@ const routesIn = (world: World) => world.all("Service").filter(({ spec }) => spe
 const hostOf = (route: Live | undefined): string | undefined => route?.spec.externalName;
 // reference/unique-values.md: "kubectl get controllerrevisions -n slipway-kinds -l slipway/hold"
 const isHold = ({ metadata }: Live) => metadata.labels?.["slipway/hold"] !== undefined;
+const holdsIn = (world: World) => world.all("ControllerRevision").filter(isHold);
+const isUsed = (world: World, hold: Live) => routesIn(world).some((each) => hold.data.value === `host=${hostOf(each)}`);
 const drawPlace = (random: Random) => {
   const { kind } = random.pick(routed);
   return { kind, namespace: random.pick(tenants), name: kind.toLowerCase() };
@@ -28,6 +30,9 @@ const drawPlace = (random: Random) => {
 export async function startHolds(world: World): Promise<void> {
   for (const { kind } of routed) for (const object of objectsOfRouted(kind)) await world.apply(object);
   for (const kind of [...routed, kinds.service]) await world.follow(kind);
+  world.onChange(() => {
+    for (const { metadata } of holdsIn(world).filter((hold) => isUsed(world, hold))) world.usedHolds.add(metadata.uid);
+  });
   // reference/unique-values.md: "A copy's Ingress exists until the controller has deleted it."
   const isWritten = (route: Live | undefined) => route?.metadata.ownerReferences !== undefined;
   const isOriginal = (route: Live) => route.metadata.namespace !== drillNamespace;
@@ -42,12 +47,11 @@ export async function startHolds(world: World): Promise<void> {
 
 async function settle(world: World): Promise<void> {
   await comeToRest(world);
-  const unused = () =>
-    world
-      .all("ControllerRevision")
-      .filter((hold) => isHold(hold) && !routesIn(world).some((route) => hold.data.value === `host=${hostOf(route)}`));
+  const unused = () => holdsIn(world).filter((hold) => !isUsed(world, hold));
   // reference/unique-values.md: "A hold is restored before its instance. | It waits an hour for the instance"
-  if (unused().some(({ metadata }) => world.restored.has(metadata.uid))) await world.time.pass(3_700_000);
+  // reference/unique-values.md: "If an instance is deleted before the child with its new value is written, that value may stay taken for an hour."
+  const mayWait = ({ metadata: { uid } }: Live) => world.restored.has(uid) || !world.usedHolds.has(uid);
+  if (unused().some(mayWait)) await world.time.pass(3_700_000);
   const hosts = routesIn(world).map(hostOf);
   if (new Set(hosts).size < hosts.length) world.fail("a value has one holder", `at rest, the routes have ${hosts}`);
   for (const { data } of unused()) world.fail("an unused value is free", data.value);
