@@ -1,9 +1,8 @@
 import { type JsonObject, jsonEquals, objectsAt } from "@slipway/objects";
 
-/** The fields of a child's record that say what was applied. */
-const appliedFields = ["uid", "generation", "fingerprint", "values", "sharedFields"];
-/** Those that are noted about a child afterwards, and stay in its record until a pass has reason to replace them. */
+/** The fields of a child's record that say what was applied or seen, and stay until a pass has reason to replace them. */
 const lastingFields = [
+  ...["uid", "generation", "fingerprint", "values", "sharedFields"],
   ...["jobSpec", "jobWork", "isComplete", "completedSpec", "startedConfig", "followedConfig"],
   ...["reported", "outdated", "readiness", "mayCrash", "isLeftBehind", "lastSeen"],
 ];
@@ -11,7 +10,7 @@ const lastingFields = [
 const comparedFields = [
   ...["apiVersion", "kind", "namespace", "name", "order", "isAwaited", "waits", "pendingEdit", "awaitsUndo"],
   ...["prune", "sparesData", "holdsData", "mayHoldData", "awaitsEmpty", "claimStems"],
-].concat(appliedFields, lastingFields);
+].concat(lastingFields);
 
 function pick(child: JsonObject, fields: readonly string[]): JsonObject {
   return Object.fromEntries(Object.entries(child).filter(([name]) => fields.includes(name)));
@@ -19,7 +18,7 @@ function pick(child: JsonObject, fields: readonly string[]): JsonObject {
 
 /** The fields that stay in the record of a child that a pass does not write. */
 export function lastingPartOf(child: JsonObject): JsonObject {
-  return pick(child, [...appliedFields, ...lastingFields, "upgrade", "failing"]);
+  return pick(child, [...lastingFields, "upgrade", "failing"]);
 }
 
 export function haveSameChildren(status: JsonObject, other: JsonObject): boolean {

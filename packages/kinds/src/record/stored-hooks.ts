@@ -3,15 +3,7 @@
  * survives a restore. The status has a copy, because `kubectl replace` drops the annotation or brings back an old one.
  */
 
-import {
-  type JsonObject,
-  type KubernetesObject,
-  memberAt,
-  numberAt,
-  SlipwayError,
-  textAt,
-  textsAt,
-} from "@slipway/objects";
+import { type JsonObject, type KubernetesObject, numberAt, SlipwayError, textAt, textsAt } from "@slipway/objects";
 import { isHookEvent } from "@slipway/objects/facts";
 import { jsonAnnotationOf, jsonObjectIn } from "../definition/rollout-record.ts";
 import { emptyRecord, type HookRecord, phaseOwing } from "./hook-record.ts";
@@ -41,7 +33,7 @@ export function storedHooksOf(instance: KubernetesObject): StoredHooks {
     return { serial: 0, record: recordIn({ ...lastingPartOf(former ?? {}), inherits: true, isSettling: true }) };
   }
   // An instance that has run without hooks is installed, and any input with hooks differs from what it had.
-  const hasRun = memberAt(instance, "status", "reconciled", "generation") !== undefined;
+  const hasRun = numberAt(instance, "status", "reconciled", "generation") !== undefined;
   return { serial: 0, record: hasRun ? { ...emptyRecord, input: "none" } : undefined };
 }
 

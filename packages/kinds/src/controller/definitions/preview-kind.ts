@@ -154,14 +154,8 @@ async function checkDefinition(
   const misfit = (some: readonly KubernetesObject[]): ReturnType<typeof findIncompatibility> =>
     isServed && changesSchema(definition.spec, crd) ? findIncompatibility(definition.spec, crd, some) : undefined;
   const { message, removesUsedField = false } = misfit(instances) ?? {};
-  const followsOuter =
-    removesUsedField &&
-    misfit(
-      afterChanges(
-        instances,
-        outer.flatMap(({ moving }) => moving),
-      ),
-    ) === undefined;
+  const moved = outer.flatMap(({ moving }) => moving);
+  const followsOuter = removesUsedField && misfit(afterChanges(instances, moved)) === undefined;
   const refusals = [
     taken,
     present?.metadata.deletionTimestamp === undefined || (await takesNewCode(present, client, signal))

@@ -38,7 +38,6 @@ import { warn } from "./warn.ts";
 export type Step = "done" | "again" | readonly Finding[];
 
 interface RenderedHooks extends DeleteHooks {
-  readonly runner: HookRunner;
   readonly context: PassContext;
   /** Those that exist. The context also has the children that were last seen. */
   readonly objects: readonly KubernetesObject[];
@@ -177,8 +176,9 @@ export class DeletionHooks {
     return step === "done" ? this.end() : step;
   }
 
-  async #run(hooks: readonly DueHook[], { runner, context, objects }: RenderedHooks): Promise<Step> {
+  async #run(hooks: readonly DueHook[], { context, objects }: RenderedHooks): Promise<Step> {
     const { instance } = this.#pass;
+    const runner = new HookRunner(this.#store, turnOfHooks(context), context);
     const [next] = runner.pending(hooks);
     const wait = await runner.advance(hooks, () => true);
     await runner.tidy(hooks);
@@ -208,16 +208,11 @@ export class DeletionHooks {
     if ("state" in rendered) return rendered.message;
     const lacking = rendered.needs ?? rendered.unserved;
     if (lacking !== undefined) return lacking;
-    const occasion = {
-      reader: this.#pass.reader(),
-      deleted: memory.deletedJobs,
-      waitedMs: diagnosisMs,
-      writer: this.#writer,
-    };
+    const [reader, writer] = [this.#pass.reader(), this.#writer];
+    const occasion = { reader, writer, deleted: memory.deletedJobs, waitedMs: diagnosisMs };
     const context = createContext(request, rendered, kind, occasion);
     try {
-      const runner = new HookRunner(this.#store, turnOfHooks(context), context);
-      return { ...planDeleteHooks(context), runner, context, objects };
+      return { ...planDeleteHooks(context), context, objects };
     } catch (error) {
       if (!SlipwayError.isSlipwayError(error)) throw error;
       return error.message;

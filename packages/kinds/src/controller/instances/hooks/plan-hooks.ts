@@ -51,10 +51,8 @@ export function planHooks(stored: HookRecord | undefined, plan: PassPlan, contex
   });
   if (isProvisional(rendered)) return { record, due: [] };
   const members = new Set(changes.map(({ target }) => target.key));
-  const due = withoutExempt(
-    withRunIds(stepsOfRun(record.phase.owed, hooks, members, plan.order), record.run, parent),
-    record,
-  );
+  const steps = stepsOfRun(record.phase.owed, hooks, members, plan.order);
+  const due = withoutExempt(withRunIds(steps, record.run, parent), record);
   // A parent whose names were taken from the start may be a duplicate, whose delete hooks would clean up after the original.
   const onDelete = (["pre-delete", "post-delete"] as const).filter(
     (event) => takenIn(record).length === 0 && hooks.some(({ body }) => eventsOf(body).includes(event)),

@@ -19,21 +19,21 @@ const installEvents = ["pre-install", "post-install"] as const;
 export async function findSkippedInstall(
   store: InstanceHooks,
   plan: PassPlan,
-  context: PassContext,
+  { parent, cached, rendered, kind }: PassContext,
 ): Promise<readonly Finding[]> {
   const { inherited, phase, run } = store.record;
   if (inherited === undefined) return [];
-  const isEmpty = await isEmptyCopy(store, plan, context);
+  // Only the first pass can tell that a copy has brought nothing, because it creates the children.
+  const isBare = store.stored.serial === 0 && cached.length === 0 && plan.live.size === 0;
+  const isEmpty = isBare && !(await hasClaims(parent.object, rendered.children, kind));
   const skippedInRun = isEmpty ? run : inherited.skippedInRun;
   if (isEmpty) await store.save({ inherited: { ...inherited, skippedInRun } });
   if (skippedInRun === undefined) return [];
-  const install = {
-    phase: phaseOwing([...new Set([...installEvents, ...phase.owed])], takenIn(store.record)),
-    done: [],
-  };
+  const owed = [...new Set([...installEvents, ...phase.owed])];
+  const install = store.request === "install" && { phase: phaseOwing(owed, takenIn(store.record)), done: [] };
   // While hooks are owed, a skip is meant for one of those.
-  if (store.request === "install" || (store.request === "skip" && phase.is === "resting")) {
-    await store.save({ inherited: { isSettling: inherited.isSettling }, ...(store.request === "install" && install) });
+  if (install || (store.request === "skip" && phase.is === "resting")) {
+    await store.save({ inherited: { isSettling: inherited.isSettling }, ...install });
     return [];
   }
   const notOwed = installEvents.filter((event) => !phase.owed.some((each) => each === event));
@@ -42,15 +42,5 @@ export async function findSkippedInstall(
     .filter(({ body }) => run === skippedInRun || !isForUpgrade(body));
   if (skipped.length === 0) return [];
   const hooks = listSome(skipped.map(({ ref }) => formatReference(ref)));
-  return [{ reason: "InstallSkipped", hooks, command: requestCommand("install", context.parent.object) }];
-}
-
-/** Whether a copy has brought neither children nor claims. Only its first pass can tell, because that creates the children. */
-async function isEmptyCopy(
-  store: InstanceHooks,
-  plan: PassPlan,
-  { parent, cached, rendered, kind }: PassContext,
-): Promise<boolean> {
-  if (cached.length > 0 || plan.live.size > 0 || store.stored.serial > 0) return false;
-  return !(await hasClaims(parent.object, rendered.children, kind));
+  return [{ reason: "InstallSkipped", hooks, command: requestCommand("install", parent.object) }];
 }
