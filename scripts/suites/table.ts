@@ -129,10 +129,10 @@ const ci: readonly Row[] = [
 ];
 
 const release: readonly Row[] = [
-  ...["api-kept", "data-kept", "kinds-kept"].map(
-    (name): Row => ({
+  ...Object.entries({ "api-kept": 5, "data-kept": 9, "kinds-kept": 6 }).map(
+    ([name, minutes]): Row => ({
       name,
-      minutes: 12,
+      minutes,
       files: ["tests/compat/kept.e2e.ts"],
       args: ["-t", `^${name}`],
       needs: [...built.needs, "releases"],
@@ -295,7 +295,7 @@ const slow: readonly Row[] = [
       waits: true,
     },
     { name: "sandbox", minutes: 15, files: ["tests/kinds/soak.test.ts"], env: inFull },
-    { name: "planted-faults", minutes: 12, files: plantedFaults, env: inFull },
+    { name: "planted-faults", minutes: 3, files: plantedFaults, env: inFull },
     ...Array.from({ length: 20 }, (_, index) => hundredHistories(`simulation-${index + 1}`, () => 1 + 100 * index)),
     ...inParts(slowAcceptance, { name: "mishaps", minutes: 14, ...onCluster }),
     ...byTitles(["real pods"], { name: "broken-revisions", minutes: 13, files: pods("broken-revisions"), ...onPods }),
