@@ -23,7 +23,7 @@ const dev = ({ flags }: Fixture, ...args: string[]): Promise<DevRun> =>
   startDev(folder, ["--data", "data", "--definitions", "definitions", ...flags, ...args]);
 
 test("every release has a fixture", () => {
-  expect(fixtures.map(({ release }) => release).sort()).toEqual(releases.toSorted());
+  expect(new Set(fixtures.map(({ release }) => release))).toEqual(new Set(releases));
 });
 
 describe.for(fixtures)("the data folder of $release", (fixture) => {
