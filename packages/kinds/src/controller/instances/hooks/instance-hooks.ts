@@ -59,7 +59,7 @@ export class InstanceHooks {
   }
 
   /** Stores `base` with a change, and clears the user's request. */
-  async save(change: Partial<HookRecord> = {}, base = this.record): Promise<void> {
+  async save(change: Partial<HookRecord> = {}, base: HookRecord = this.record): Promise<void> {
     const { failure: failed, ...rest } = { ...base, ...change };
     const { instance } = this.#writer;
     const { serial } = this.#stored;
