@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { releases } from "../../tests/compat/releases.ts";
 import { chooseFiles, chooseSuites } from "./choose.ts";
 import { planMinutes } from "./lanes.ts";
 import { byOldestPass, describeOwed, recordPass } from "./passes.ts";
@@ -58,7 +59,8 @@ test("a release has all of CI, both promises, 300 histories, and its samples of 
   expect(release).toEqual(expect.arrayContaining(chooseSuites(table, ["quick", "ci"])));
   expect(release.filter(({ tier }) => tier !== "quick" && tier !== "ci").map(({ name }) => name)).toEqual(
     expect.arrayContaining([
-      ...["api-kept", "data-kept", "kinds-kept", "histories-1", "histories-2", "histories-3"],
+      ...releases.map((_, index) => `kept-${index + 1}`),
+      ...["histories-1", "histories-2", "histories-3"],
       ...[
         "install-routes-1",
         "drop-in-2",

@@ -1,4 +1,5 @@
 /** Every check of the repository. A file may be in two suites, to run as a sample in CI and in full in a later tier. */
+import { releases } from "../../tests/compat/releases.ts";
 import { currentCommit, seedOf } from "./commit.ts";
 import type { Suite } from "./suite.ts";
 
@@ -129,22 +130,15 @@ const ci: readonly Row[] = [
 ];
 
 const release: readonly Row[] = [
-  ...Object.entries({ "api-kept": 5, "data-kept": 9, "kinds-kept": 6 }).map(
-    ([name, minutes]): Row => ({
-      name,
-      minutes,
+  ...releases.map(
+    (commit, index): Row => ({
+      name: `kept-${index + 1}`,
+      minutes: 4,
       files: ["tests/compat/kept.e2e.ts"],
-      args: ["-t", `^${name}`],
+      args: ["-t", commit],
       needs: [...built.needs, "releases"],
     }),
   ),
-  {
-    name: "upgrade-midway",
-    minutes: 2,
-    files: ["tests/compat/upgrade-midway.e2e.ts"],
-    needs: [...built.needs, "releases"],
-    waits: true,
-  },
   ...[0, 1, 2].map((part) => hundredHistories(`histories-${part + 1}`, () => seedOf(currentCommit()) + 100 * part)),
   { name: "slow-commands", minutes: 3, files: slowCommands, needs: ["build"] },
   { name: "install-sample", minutes: 3, files: start("install"), args: ["-t", "the tutorial"], ...packed },

@@ -1,6 +1,6 @@
 /** Both promises against every release: its programs keep working, and so does what it has stored. */
 import { join } from "node:path";
-import { expect, type TestContext, test, vi } from "vitest";
+import { beforeEach, expect, type TestContext, test, vi } from "vitest";
 import { type ProgramFailedError, runProgram } from "../../testbed/src/index.ts";
 import { findTestData } from "../support/test-data.ts";
 import { ensureCheckout, releases, releasesWithKinds } from "./releases.ts";
@@ -8,6 +8,11 @@ import { ensureCheckout, releases, releasesWithKinds } from "./releases.ts";
 vi.setConfig({ testTimeout: 900_000 });
 
 const repository = join(import.meta.dirname, "../..");
+
+// A release must not pass with only some of its checks.
+beforeEach((context) => {
+  for (const script of ["api-kept.mjs", "data-kept.sh", "kinds-kept.sh"]) findTestData(`../checks/${script}`, context);
+});
 
 /** Runs a check on a release and on this checkout. Resolves to its last line, and fails with all that it printed. */
 async function check(script: string, release: string, context: TestContext, ...args: string[]): Promise<string> {
