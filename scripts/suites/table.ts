@@ -139,6 +139,12 @@ const release: readonly Row[] = [
       needs: [...built.needs, "releases"],
     }),
   ),
+  {
+    name: "upgrade-midway",
+    minutes: 3,
+    files: ["tests/compat/upgrade-midway.e2e.ts"],
+    needs: [...built.needs, "releases"],
+  },
   ...[0, 1, 2].map((part) => hundredHistories(`histories-${part + 1}`, () => seedOf(currentCommit()) + 100 * part)),
   { name: "slow-commands", minutes: 3, files: slowCommands, needs: ["build"] },
   { name: "install-sample", minutes: 3, files: start("install"), args: ["-t", "the tutorial"], ...packed },
