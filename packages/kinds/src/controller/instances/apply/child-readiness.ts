@@ -33,7 +33,7 @@ interface Verdict {
   readonly live?: KubernetesObject;
   readonly notes?: StatusNotes;
   readonly hasLostReport?: boolean;
-  /** Whether it is a workload that a crash loop holds up. An author's rule overrules that. */
+  /** Whether it is a workload that is not ready while its pods keep crashing. One with a rule of the author is not. */
   readonly mustRun?: boolean;
   /** Whether it is a claim that waits to be bound, and has no rule of the author. */
   readonly isUnbound?: boolean;
@@ -200,13 +200,11 @@ export class ChildReadiness {
       const message = diagnoses ? withRemedy(readiness, overruleByKind) : readiness.message;
       const condition = conditionOf(live, "Ready");
       const complaint = condition?.status === "True" ? undefined : condition;
-      const ownMessage = notes?.waits === undefined ? "" : textAt(complaint, "message");
+      const operatorMessage = notes?.waits === undefined ? "" : textAt(complaint, "message");
       const reason = isCustom(live) ? textAt(complaint, "reason") : "";
-      // The text of `readyWhen` is the author's, so the operator's reason goes with the operator's message.
-      const parts =
-        ownMessage === "" || message.includes(ownMessage)
-          ? [formatReference(target.ref), reason !== message && reason, message]
-          : [formatReference(target.ref), message, reason !== ownMessage && reason, ownMessage];
+      // The author's text from `readyWhen` is followed by the operator's reason and message, unless it already quotes that message.
+      const [lead, detail] = message.includes(operatorMessage) ? ["", message] : [message, operatorMessage];
+      const parts = [formatReference(target.ref), lead, reason !== detail && reason, detail];
       return { message: parts.filter(Boolean).join(": "), hasFailed, live, recheckMs: this.recheckMs };
     }
     const absent = leaving ?? targets.find(({ key }) => !this.has(key));
