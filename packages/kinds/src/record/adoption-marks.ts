@@ -68,7 +68,7 @@ export function withKeepMarkOf(live: KubernetesObject, body: KubernetesObject): 
 }
 
 /**
- * The object as the parent's child: with its labels, and without the mark, which is used up. The parent holds all fields of
+ * The object as the parent's child: with its labels, and without the mark, which is used up. The parent manages all fields of
  * the former managers, except the keep marks that stay, so that its next apply removes those that it does not set.
  */
 export function asAdopted(live: KubernetesObject, parent: Parent): KubernetesObject {

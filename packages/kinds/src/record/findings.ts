@@ -47,7 +47,7 @@ interface Circumstances {
   readonly from?: ObjectRef | undefined;
   /**
    * Present if the cause of a stall may pass by itself. `swap`: a quota is full, and a child was just deleted. `handover`: an
-   * instance above this one still holds a child's name.
+   * instance above this one still has a child of the same name.
    */
   readonly fault?: "outage" | "authorization" | "quota" | "swap" | "handover" | undefined;
   /** When to look again at the latest, in milliseconds from now. */

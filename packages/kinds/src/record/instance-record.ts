@@ -38,7 +38,7 @@ export interface NestedRecord extends JsonObject {
   /** The values of its annotations for the hook record and for the generated Secret. */
   readonly hooks?: string | undefined;
   readonly secret?: string | undefined;
-  /** That of its annotation for the holds that it awaits. */
+  /** The value of its annotation for the grants that it awaits. */
   readonly awaited?: string | undefined;
 }
 

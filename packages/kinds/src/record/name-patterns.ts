@@ -1,4 +1,4 @@
-/** Names that hold for every instance. `{name}` stands for the instance's name, and one `*` for any text. */
+/** Patterns of names that fit every instance. `{name}` stands for the instance's name, and one `*` for any text. */
 
 /** On any child: the claims that a revision may unmount, as patterns with commas between them. On a claim, "true" means itself. */
 export const unmountAnnotation = "slipway/unmount";

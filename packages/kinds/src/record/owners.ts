@@ -17,7 +17,7 @@ export function labelPathsOf({ labels }: Parent): readonly string[][] {
   return Object.keys(labels).map((name) => ["f:metadata", "f:labels", `f:${name}`]);
 }
 
-/** The entry of `managedFields` with which the parent holds `fields` and its labels, in place of a former entry. */
+/** The entry of `managedFields` with which the parent manages `fields` and its labels, in place of a former entry. */
 export function appliedEntryOf(
   parent: Parent,
   { apiVersion }: KubernetesObject,

@@ -30,7 +30,7 @@ export function storedHooksOf(instance: KubernetesObject): StoredHooks {
 
   const former = found.find((each) => each.name === name);
   if (former !== undefined || restoredRecordOf(instance) !== undefined) {
-    return { serial: 0, record: recordIn({ ...lastingPartOf(former ?? {}), inherits: true, isSettling: true }) };
+    return { serial: 0, record: recordIn({ ...restorablePartOf(former ?? {}), inherits: true, isSettling: true }) };
   }
   // An instance that has run without hooks is installed, and any input with hooks differs from what it had.
   const hasRun = numberAt(instance, "status", "reconciled", "generation") !== undefined;
@@ -38,7 +38,7 @@ export function storedHooksOf(instance: KubernetesObject): StoredHooks {
 }
 
 /** The stored fields that are still true after a restore. */
-function lastingPartOf(stored: JsonObject): JsonObject {
+function restorablePartOf(stored: JsonObject): JsonObject {
   const { run, owed, done, onDelete, revision, skippedInRun } = fieldsIn(stored);
   return { run, owed, done: owed.length > 0 ? done : [], onDelete, revision, skippedInRun };
 }
@@ -47,7 +47,7 @@ function lastingPartOf(stored: JsonObject): JsonObject {
 export function hooksForBackup(instance: KubernetesObject): string | undefined {
   const stored = jsonAnnotationOf(instance, hookRecordAnnotation);
   return stored?.format === format
-    ? JSON.stringify({ format, name: textAt(stored, "name"), ...lastingPartOf(stored) })
+    ? JSON.stringify({ format, name: textAt(stored, "name"), ...restorablePartOf(stored) })
     : undefined;
 }
 

@@ -32,7 +32,7 @@ import { settleValues } from "./unique/settle-values.ts";
 
 export interface StepResults {
   readonly findings: Findings;
-  /** Absent if the whole render was refused, so that the previous record still holds. */
+  /** Absent if the whole render was refused, so that the previous record stays. */
   readonly done?: Done | undefined;
 }
 

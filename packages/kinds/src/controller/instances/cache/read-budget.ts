@@ -6,7 +6,7 @@ const smallReadBytes = 256 * 2 ** 10;
 
 /**
  * Keeps the reads of all renders that are under way within 64 MiB: half for many small renders, and half for two large
- * ones. A render that outgrows its small share lets go of it and starts again, so none waits while it holds memory.
+ * ones. A render that outgrows its small share lets go of it and starts again, so none waits while it uses memory.
  */
 export class ReadBudget {
   readonly #small = new Slots(128);
@@ -32,34 +32,34 @@ export class ReadBudget {
   }
 }
 
-/** Runs a limited number of tasks at once, in their order, and only one for each holder. */
+/** Runs a limited number of tasks at once, in their order, and only one for each key. */
 class Slots {
   readonly #size: number;
-  readonly #holders = new Set<unknown>();
-  readonly #waiting = new Set<{ readonly holder: unknown; start(): void }>();
+  readonly #running = new Set<unknown>();
+  readonly #waiting = new Set<{ readonly key: unknown; start(): void }>();
 
   constructor(size: number) {
     this.#size = size;
   }
 
-  async run<Result>(holder: unknown, task: () => Promise<Result>): Promise<Result> {
+  async run<Result>(key: unknown, task: () => Promise<Result>): Promise<Result> {
     await new Promise<void>((start) => {
-      this.#waiting.add({ holder, start });
+      this.#waiting.add({ key, start });
       this.#dispatch();
     });
     try {
       return await task();
     } finally {
-      this.#holders.delete(holder);
+      this.#running.delete(key);
       this.#dispatch();
     }
   }
 
   #dispatch(): void {
     for (const waiter of this.#waiting) {
-      if (this.#holders.size === this.#size) return;
-      if (this.#holders.has(waiter.holder)) continue;
-      this.#holders.add(waiter.holder);
+      if (this.#running.size === this.#size) return;
+      if (this.#running.has(waiter.key)) continue;
+      this.#running.add(waiter.key);
       this.#waiting.delete(waiter);
       waiter.start();
     }

@@ -70,7 +70,7 @@ export function causeOf(instance: KubernetesObject, revision: string, rendered: 
     ...origin,
     isMove,
     direction: isMove ? directionOf(from, revision, rollout) : pendingDirectionOf(instance, revision, rollout),
-    wasDown: troubleOf(instance, revision, isAskedFor(origin), rollout),
+    wasDown: downOf(instance, revision, isAskedFor(origin), rollout),
     wasReady: conditionOf(instance, "Ready")?.status === "True",
     wasRefused: stall?.status === "True" && stall.reason === "ApplyFailed",
     isScaleOnly: isAskedFor(origin) && isScaled(instance, revision, rendered, kind),
@@ -135,7 +135,7 @@ function pendingDirectionOf(instance: KubernetesObject, revision: string, rollou
   return revision === rollout.stable && (rollout.isWithdrawn || rollout.status.isReturn) ? "undo" : "rollback";
 }
 
-function troubleOf(instance: KubernetesObject, revision: string, isAsked: boolean, history: RevisionHistory): Down {
+function downOf(instance: KubernetesObject, revision: string, isAsked: boolean, history: RevisionHistory): Down {
   const isNewRevision = textAt(instance, "status", "revision") !== revision;
   const state = isNewRevision ? undefined : revisionChangeOf(instance)?.state;
   if (isNewRevision ? isBroken(rolloutInstanceOf(instance), history) : state === "Recovering") return "broken";

@@ -44,7 +44,7 @@ export async function announceCollected({ examined, ...packed }: Collection, kin
   }
 }
 
-/** The deletion is decided, so a search that fails neither holds it up nor lets it go unannounced. */
+/** The deletion is decided, so a search that fails neither delays it nor lets it go unannounced. */
 function findDataToAnnounce(
   child: KubernetesObject,
   recorded: ChildRecord | undefined,

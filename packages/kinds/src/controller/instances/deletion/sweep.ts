@@ -78,7 +78,7 @@ async function releaseOrphans(parent: Parent, kind: RunningKind): Promise<void> 
   await deleteAnchor(instance, kind);
 }
 
-/** An object that cannot be deleted does not hold up the others. */
+/** An object that cannot be deleted does not stop the others. */
 async function collect(
   owned: readonly KubernetesObject[],
   instance: KubernetesObject,

@@ -137,7 +137,7 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
     const obstacle = await findObstacle(change, { ...state, isAdopted }, context);
     if (obstacle !== undefined) return refused({ is: "irreplaceable", target, change, ...obstacle });
   }
-  // Where a webhook turns our value into the one that another manager holds, nothing is set back.
+  // Where a webhook turns our value into the one that another manager has set, nothing is set back.
   const isChanged = "differences" in change && (change.differences ?? []).length > 0;
   return {
     change: note === undefined ? change : { ...change, sizeNotes: [note] },
@@ -183,7 +183,7 @@ function planningClient(
       ),
     apply: (object, options) => client.apply(object, options).catch(judge),
     update: (object, options) => client.update(object, options).catch(judge),
-    // A refusal to patch one of the child's claims does not hold up the child.
+    // A refusal to patch one of the child's claims does not block the child.
     patch: (ref, operations, options) =>
       client.patch(ref, operations, options).catch(formatObjectKey(ref) === key ? judge : undefined),
     delete: (ref, options) => client.delete(ref, options).catch(judge),

@@ -6,7 +6,7 @@ import type { SecretValues } from "@slipway/objects/secrets";
 import type { KindCode } from "../../../definition/kind-definition.ts";
 import type { Verdict } from "../../../guest/protocol.ts";
 
-/** Turns what `readyWhen` has said into a rule. A verdict holds only for the version of the child that it is about. */
+/** Turns what `readyWhen` has said into a rule. A verdict is valid only for the version of the child that it is about. */
 export function ruleFrom(
   verdicts: readonly Verdict[],
   child: KubernetesObject,

@@ -122,7 +122,7 @@ export function restoredChildren(instance: KubernetesObject, rendered: Rendered,
  * @param completedSpec from its record before the backup
  * @param namespaces the Job's input counts as unchanged if only the name of the namespace in it differs
  */
-export function completionOf(
+function completionOf(
   jobIn: (namespace: string) => JsonObject,
   completedSpec: string,
   namespaces: { readonly former: string; readonly present: string },

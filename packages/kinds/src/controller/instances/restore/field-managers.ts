@@ -35,8 +35,8 @@ export function isRestoredWith(live: KubernetesObject, parent: Parent): boolean 
 /**
  * The patch that makes a restored object the parent's child again; `undefined` if it needs none.
  *
- * The tool that has restored it holds all its fields, so none could ever leave. That tool is known by holding the parent's
- * labels. Its fields become nobody's: the next apply claims those of the parent, and what others had added stays.
+ * The restoring tool manages all its fields, so no apply could remove one. That tool is recognized by managing the parent's
+ * labels. The patch leaves its fields without a manager: the next apply takes those that it sets, and what others had added stays.
  *
  * @param formers the same parent in the namespace of the backup
  */

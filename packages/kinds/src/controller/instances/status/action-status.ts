@@ -17,7 +17,7 @@ export interface ActionReport {
   readonly offered?: readonly string[] | undefined;
   /** @default the pass has not changed it */
   readonly record?: ActionRecord | undefined;
-  /** What holds up the first open run. @default whatever keeps the instance from being ready */
+  /** What the first open run waits for. @default whatever keeps the instance from being ready */
   readonly waitsFor?: string | undefined;
 }
 

@@ -45,7 +45,7 @@ export function rankFindings(found: Findings, isLate = false): Ranking {
   return { outcome, findings, polls: !isWatched || recheckMs !== undefined, fault: lead.fault, recheckMs };
 }
 
-/** Whether the status that `render` has returned is written. It must not announce children that are refused or held back. */
+/** Whether the status that `render` has returned is written. It must not announce children that are refused or put off. */
 export function showsOwnStatus(findings: Findings): boolean {
   const causes = findings.filter((each) => !informs(each)).map(({ reason }) => reason);
   const others = causes.filter((reason) => !["HookRunning", "HookFailed", "HookRefused"].includes(reason));

@@ -1,4 +1,4 @@
-/** Writes the lines with which an author gets past a refusal, so that they hold for other instances too. Nothing here reads the cluster. */
+/** Writes the lines with which an author gets past a refusal, so that they fit other instances too. Nothing here reads the cluster. */
 
 import { type Mount, mountsOf } from "@slipway/deploy/engine";
 import { type KubernetesObject, numberAt } from "@slipway/objects";
