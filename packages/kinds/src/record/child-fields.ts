@@ -6,7 +6,7 @@ const lastingFields = [
   ...["jobSpec", "jobWork", "isComplete", "completedSpec", "startedConfig", "followedConfig"],
   ...["reported", "outdated", "readiness", "mayCrash", "isLeftBehind", "lastSeen"],
 ];
-/** The fields that tell whether a revision has changed an instance. One that changes while no child is written is not among them. */
+/** The fields that tell whether a revision has changed an instance. A field that can change without a write to a child is left out. */
 const comparedFields = [
   ...["apiVersion", "kind", "namespace", "name", "order", "isAwaited", "waits", "pendingEdit", "awaitsUndo"],
   ...["prune", "sparesData", "holdsData", "mayHoldData", "awaitsEmpty", "claimStems"],

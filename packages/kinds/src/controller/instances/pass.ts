@@ -102,7 +102,7 @@ async function finalize(pass: InstancePass): Promise<PassResult | undefined> {
 /** A cached render holds the Secrets that it has read, so one that has read more than this is not cached. */
 const maxCachedBytes = 32 * 2 ** 10;
 
-/** @param reclaims whether to look for objects that a restore has brought back. If there are any, it begins again. */
+/** @param reclaims whether to take over objects that a restore has brought back. If there are any, the instance is rendered again. */
 async function renderAndApply(
   pass: InstancePass,
   revision: Revision,

@@ -48,7 +48,7 @@ export function recordDeferred(change: ChildChange, pass: PassFacts): Pending {
   return { awaitsUndo: direction !== "forward", ...(change.live && { mayKeepValues, ...asker }) };
 }
 
-/** The uid also hides a Secret's values, because the status has only a part of it. */
+/** The child's uid salts the hash. The status shows only a part of that uid, so its readers cannot test guesses of a Secret's values. */
 function digestOfChange({ live, target }: ChildChange, { parent, revision }: PassFacts): string {
   const versions = [parent.object, live].map((each) => `${each?.metadata.uid} ${each?.metadata.generation}`);
   return hashOf(...versions, revision.name, formatJson(target.body));

@@ -31,7 +31,7 @@ export function creatingOnly(client: KubeClient, wasJustRead: boolean): KubeClie
   };
 }
 
-/** As an admission policy may. */
+/** Whether the server has refused the made-up `resourceVersion` itself, as an admission policy may. */
 function refusesVersion(error: unknown): boolean {
   return ApiStatusError.isApiStatusError(error) && !hasStatusCode(error, 409) && /resourceVersion/i.test(error.message);
 }

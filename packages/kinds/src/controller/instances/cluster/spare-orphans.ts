@@ -8,7 +8,7 @@ import { refOf } from "@slipway/objects/cluster";
 import { isOwnedBy } from "@slipway/objects/facts";
 import type { RunningKind } from "../cache/running-kind.ts";
 
-/** A child whose status never stops changing still has to be written, so the write after these has no precondition. */
+/** How often an apply is tried with a precondition. The next has none, so that a child whose status keeps changing is written too. */
 const conditionalTries = 3;
 
 /** Asks the cluster, and not the cache. An instance that is being deleted counts as deleted. */

@@ -75,7 +75,7 @@ export function mayUnmount(claim: ObjectRef, objects: readonly KubernetesObject[
   );
 }
 
-/** Reads those of the claims that may hold data. One that nobody may list is taken to, and has no value in the result. */
+/** Reads those of the claims that may hold data. One that nobody may list counts as holding data, and maps to `undefined`. */
 export async function readClaims(
   refs: readonly ObjectRef[],
   { kind, client, signal }: PassContext,

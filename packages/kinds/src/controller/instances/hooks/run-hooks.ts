@@ -20,7 +20,7 @@ import { HookRunner, type Turn } from "./hook-runner.ts";
 import { findingOfHook, type HookWait, type InstanceHooks } from "./instance-hooks.ts";
 import { planHooks } from "./plan-hooks.ts";
 
-/** With "false", a `post-` hook starts before the children are ready. */
+/** A `post-` hook on which this annotation is "false" starts before the children are ready. */
 const waitAnnotation = "slipway/hook-wait";
 
 /** The hooks of a pass, from the moment at which their record is stored. */

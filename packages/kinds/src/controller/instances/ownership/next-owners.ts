@@ -10,7 +10,7 @@ import { isSecretOf } from "../secrets/generated-secret.ts";
 /** What the objects of an instance are to have as owners: the instance and the CRD, the instance alone, or neither. */
 export type OwnerAim = "both" | "instance" | "orphan";
 
-/** The owners that the next write gives an object, or `undefined` if it needs none. It takes at most two. */
+/** The owners that the next write gives an object, or `undefined` if it needs none. Reaching the aim takes at most two writes. */
 export function nextOwners(
   live: KubernetesObject,
   aim: OwnerAim,

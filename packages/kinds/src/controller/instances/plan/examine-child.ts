@@ -201,6 +201,6 @@ export function unlessPostponed(child: ExaminedChild, state: PassState, context:
   // An object that was never made is new in this output, unless the parent was still on its way to it.
   const isOwed = entry ? entry.isComplete !== true : !context.cause.wasReady;
   if (live === undefined ? isOwed : child.drift.length > 0) return child;
-  // As a proven one, it keeps its recorded fingerprint, so that the next edit finds the difference.
+  // With `isProven`, it keeps its recorded fingerprint, so that the next edit finds the difference.
   return { change: { action: "unchanged", target, live, isProven: true }, drift: [] };
 }

@@ -87,7 +87,7 @@ export function placeOf(instance: KubernetesObject, child: JsonValue | undefined
   return [groupOf(textAt(child, "apiVersion")), textAt(child, "kind"), namespace, textAt(metadata, "name")].join("/");
 }
 
-/** The records of the children of which the backup knows more than their objects show, and the status nothing. */
+/** Records for the children that the status lacks, with what only the backup's record knows, such as that a Job has completed. */
 export function restoredChildren(instance: KubernetesObject, rendered: Rendered, kind: RunningKind): ChildRecord[] {
   const { kinds } = kind.state;
   const record = restoredRecordOf(instance);

@@ -25,7 +25,7 @@ export type ChildProblem = { readonly target: Target; readonly error?: unknown }
   | { readonly is: "foreign"; readonly live: KubernetesObject }
   /** `isHandover`: an instance above this one has the values. */
   | { readonly is: "value taken"; readonly values: readonly string[]; readonly isHandover: boolean }
-  /** The server has refused it. `reason` has the words of the engine that sets share, if that has planned the change. */
+  /** The server has refused it. `reason` has the words of `@slipway/deploy`, if that has planned the change. */
   | { readonly is: "refused"; readonly reason?: string }
   | ({ readonly is: "irreplaceable"; readonly change: Replacement } & Obstacle)
 );
@@ -38,7 +38,7 @@ export type Obstacle =
   | { readonly obstacle: "adoption" | "its kind" }
   | { readonly obstacle: "no mark"; readonly wanted: readonly KubernetesObject[] };
 
-/** Why nothing of a render may be written. `reason` has the words of the engine that sets share. */
+/** Why nothing of a render may be written. `reason` has the words of `@slipway/deploy`. */
 export type Refusal = { readonly is: "invalid" | "too many deletions"; readonly reason: string } | Unmounting;
 
 interface Unmounting {

@@ -74,7 +74,7 @@ function wishesOf(
   const upcoming = upcomingValues?.upcoming.get(target.key) ?? [];
   return [...uniqueValuesOf(target.body), ...upcoming].map((value) => {
     const isReserved = upcoming.includes(value) || undefined;
-    // A tenant can remove the note of a live child, so only a preview goes by that.
+    // A tenant can remove `slipway/unique` from a live child, so only a preview trusts its absence.
     const predatesMark =
       live !== undefined &&
       (upcomingValues ? isReserved && action === "unchanged" : hasUnmarked(live, target.body, value)) &&

@@ -67,13 +67,13 @@ async function awaitValue(request: UniqueRequest, { parent, secrets, kind }: Pas
   }
   kind.options.grants?.wakeOnChange(value, request.instance);
   if (live === undefined || request.isHandover) return [];
-  // A backup from before the mark has no note.
+  // A child that was backed up before its value was marked lacks the annotation `slipway/unique`.
   const hasValue = uniqueValuesOf(live).includes(value) || (restoredRecordOf(instance) && showsValue(live, value));
   const stays = hasValue && (await deleteCopy(live, value, instance, kind));
   return stays ? [{ reason: "CopyStays", child, message }] : [];
 }
 
-/** Takes the children out of a grant that are neither rendered with the value nor have it in the cluster. The grantee leaves with its last. */
+/** Takes the children out of a grant that are neither rendered with the value nor have it in the cluster. A grantee without children is removed. */
 async function release(value: string, { plan, entries, context }: Applied): Promise<Findings> {
   const { parent, kind, client, signal } = context;
   const { grants } = kind.options;

@@ -35,7 +35,7 @@ export async function findUpcomingValues(next: Revision | undefined, context: Pa
   return { upcoming, revisions: [revision.name, ...known] };
 }
 
-/** For each present child, the values that it has unmarked. The next revision may give it another name. */
+/** For each present child, the values that it already has and that only the next revision marks. That revision may rename it. */
 export function findUnmarked(present: readonly Target[], marked: readonly Target[]): UpcomingValues["upcoming"] {
   const upcoming = new Map<ObjectKey, readonly string[]>();
   for (const { key, ref, body } of marked) {
@@ -57,7 +57,7 @@ export async function renderWith(
   reader: Reader,
 ): Promise<PassContext | undefined> {
   const context = await renderContext(requestFor(instance, revision, kind), kind, { reader }).catch((error: unknown) =>
-    // What lasts must not hold up the other instances, or the code that this one runs.
+    // Only an outage is retried. A lasting failure of the next revision must not block the present one, or other instances.
     faultOf(error) === "outage" || kind.options.signal.aborted ? Promise.reject(error) : undefined,
   );
   return context === undefined || "state" in context ? undefined : context;

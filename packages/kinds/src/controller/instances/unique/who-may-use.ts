@@ -56,7 +56,7 @@ export function granteesWith(wish: Wish, grant: Granted | undefined): readonly G
 }
 
 /**
- * Whether a listed child may still have the value for this grantee. A note that somebody else has changed frees nothing.
+ * Whether a listed child may still have the value for this grantee. If somebody else has changed its `slipway/unique`, that frees nothing.
  *
  * @param isApplied whether the child is known to equal a render that lacks the value
  */

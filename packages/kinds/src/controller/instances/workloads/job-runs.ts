@@ -11,7 +11,7 @@ import { digestOfAll } from "../cause/digests.ts";
 import { digestOfSettings, isByRevision } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
 
-/** An instance that an earlier release has made begins with this at its next revision. */
+/** Whether a chart's Job runs at every upgrade. One that an earlier release of Slipway has recorded does so from the next revision on. */
 export function runsAtEveryUpgrade({ key, ref, body }: Target, { rendered, recorded, cause }: PassContext): boolean {
   if (!isJob(ref) || !rendered.charts?.upgradeJobs.includes(ref.name) || ignoreMark(body) !== undefined) return false;
   return isByRevision(cause) || !recorded.has(key) || recorded.get(key)?.upgrade !== undefined;
