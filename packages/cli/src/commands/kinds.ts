@@ -10,6 +10,7 @@ import type { RunFlags } from "../kinds/run-command.ts";
 import type { StatusFlags } from "../kinds/status-command.ts";
 import { collect, configOption } from "../usage.ts";
 
+const releaseHelp = "act on all revisions that went out with this kind's latest";
 const kindArgument = "the kind's name, such as WebApp, or its module";
 
 export const kindsCommand: CliCommand = {
@@ -18,6 +19,7 @@ export const kindsCommand: CliCommand = {
     addClusterFlags(kinds.command("status"))
       .description("List the kinds, or show one with its revisions, its rollout and why instances are not ready.")
       .argument("[kind]", kindArgument)
+      .option("--release", "show all kinds whose revisions went out with this one's latest")
       .option("-w, --watch", "print again whenever something changes, until Ctrl-C")
       .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml"]).default("text"))
       .addHelpText("after", "\nExamples:\n  slipway kinds status\n  slipway kinds status WebApp --watch")
@@ -91,6 +93,7 @@ export const kindsCommand: CliCommand = {
     addClusterFlags(kinds.command("pause"))
       .description("Let no further wave of a kind begin until it is resumed.")
       .argument("[kind]", `${kindArgument} (default: the folder's only kind)`)
+      .option("--release", releaseHelp)
       .addHelpText("after", "\nExample:\n  slipway kinds pause WebApp")
       .action((kind: string, flags: ConnectionFlags) =>
         run(async () => (await import("../kinds/rollout-commands.ts")).runPause(kind, flags, host)),
@@ -130,6 +133,7 @@ export const kindsCommand: CliCommand = {
 function addRolloutFlags(command: Command): Command {
   return addClusterFlags(command)
     .argument("[kind]", `${kindArgument} (default: the folder's only kind)`)
+    .option("--release", releaseHelp)
     .option("--no-wait", "do not follow the instances")
     .option(
       "--timeout <duration>",

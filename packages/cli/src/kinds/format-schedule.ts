@@ -7,15 +7,17 @@ import type { FormatPlanOptions } from "../plan/format-plan.ts";
 export function formatSchedule(kind: string, { schedule }: KindPreview, { isComplete }: FormatPlanOptions): string {
   if (schedule === undefined) return "";
   const most = isComplete === true ? Number.POSITIVE_INFINITY : 5;
-  const lines = schedule.stages.flatMap(({ title, needsApproval, waitSeconds, instances, waves, later }) => {
-    if (instances.length + later.length === 0) return `${title}: nobody to move`;
-    return [
-      `${title}${needsApproval ? `, after approval with slipway kinds approve ${kind}` : ""}:`,
-      ...(waves === 0 ? [] : [`  ${listFirst(instances, most)}, in ${waves === 1 ? "1 wave" : `${waves} waves`}`]),
-      ...later.slice(0, most).map((each) => `  ${listFirst(each.instances, most)}, in ${each.waitsFor}`),
-      ...(later.length > most ? [`  and more namespaces (${later.length - most}), each in its window`] : []),
-      ...(waitSeconds > 0 ? [`  then watched for ${waitSeconds} s`] : []),
-    ];
-  });
+  const lines = schedule.stages.flatMap(
+    ({ title, needsApproval, approveWith = kind, waitSeconds, instances, waves, later }) => {
+      if (instances.length + later.length === 0) return `${title}: nobody to move`;
+      return [
+        `${title}${needsApproval ? `, after approval with slipway kinds approve ${approveWith}` : ""}:`,
+        ...(waves === 0 ? [] : [`  ${listFirst(instances, most)}, in ${waves === 1 ? "1 wave" : `${waves} waves`}`]),
+        ...later.slice(0, most).map((each) => `  ${listFirst(each.instances, most)}, in ${each.waitsFor}`),
+        ...(later.length > most ? [`  and more namespaces (${later.length - most}), each in its window`] : []),
+        ...(waitSeconds > 0 ? [`  then watched for ${waitSeconds} s`] : []),
+      ];
+    },
+  );
   return `\nRollout of ${printable(kind)}\n${[...lines, ...schedule.notes].map((line) => `  ${printable(line)}\n`).join("")}`;
 }

@@ -22,12 +22,16 @@ export function formatKinds(kinds: readonly KindStatus[]): string {
 }
 
 export function formatKind(status: ExplainedStatus, now: Date): string {
-  const { kind, name, phase, message, instances, wave, leftOut, revisions, failures } = status;
+  const { kind, name, phase, message, instances, wave, leftOut, revisions, failures, releasedWith } = status;
+  const target = releasedWith ? `${kind} --release` : kind;
   const facts = [
     ["Kind:", `${kind} (${name})`],
     ["Phase:", phase === "Complete" || message === "" ? phase : `${phase}: ${message}`],
     ...(wave === undefined ? [] : [["Wave:", `${wave.number} of ${wave.of}: ${listSome(wave.instances)}`]]),
-    ...(status.isPaused ? [["Paused:", `no wave begins until: slipway kinds resume ${kind}`]] : []),
+    ...(releasedWith
+      ? [["Released with:", `${listSome(releasedWith)}. To see all: slipway kinds status ${target}`]]
+      : []),
+    ...(status.isPaused ? [["Paused:", `no wave begins until: slipway kinds resume ${target}`]] : []),
     ["Instances:", `${instances.ready} of ${instances.total} ready, ${instances.updated} on the latest revision`],
     ...(leftOut.length === 0 ? [] : [["Left out:", `${listSome(leftOut)} (held, skipped, paused or being deleted)`]]),
   ];

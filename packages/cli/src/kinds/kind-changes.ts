@@ -24,6 +24,9 @@ import { hideCode } from "./hide-code.ts";
 import { printingCounts, printingProgress, reportFailure } from "./progress.ts";
 import { printTerminations, watchTerminations } from "./terminations.ts";
 
+/** How long a kind is still looked at when the others have used up the time, in milliseconds. */
+const lastLookMs = 2_000;
+
 interface Previewed {
   readonly definition: KindDefinition;
   readonly preview: KindPreview;
@@ -69,30 +72,34 @@ export async function previewKinds(
     await assertFormatsServed(definitions, client, signal);
   }
 
-  const [{ previewKind, previewOrder }, { createRenderer }, { findRoleWithoutPodRight, innermostFirst, setNameOf }] =
+  const [{ previewKind, previewRelease }, { createRenderer }, { findRoleWithoutPodRight, innermostFirst, setNameOf }] =
     await Promise.all([
       import("@slipway/kinds/controller"),
       import("@slipway/kinds/sandbox"),
       import("@slipway/kinds/publish"),
     ]);
   await using renderer = createRenderer({ log: warningsTo(inputHostOf(host)) });
-  const kinds: Previewed[] = [];
+  const previewed: Previewed[] = [];
   const released = innermostFirst(definitions.map((definition) => ({ kind: { definition } }))).map(
     ({ kind }) => kind.definition,
   );
   const lister = readingOnce(client);
   for (const definition of released.toReversed()) {
-    const outer = kinds.map(({ preview }) => preview);
+    const outer = previewed.map(({ preview }) => preview);
     const onProgress = printingCounts(definition.spec.kind, host);
-    kinds.unshift({
+    previewed.unshift({
       definition,
       gains: await readGains(definition.metadata.name ?? "", objects, client, signal),
       preview: await previewKind(definition, client, renderer, { signal, onProgress, released, outer, lister }),
     });
   }
-  const moving = kinds.filter(({ preview }) => preview.moving.length > 0).map(({ definition }) => definition);
-  const { ordered, notes } = await previewOrder(released, moving, client, signal);
-  kinds.sort((a, b) => ordered.indexOf(a.definition) - ordered.indexOf(b.definition));
+  const { ordered, schedules, notes } = await previewRelease(previewed, lister, host.server.now(), signal);
+  const kinds = ordered.flatMap((definition) => {
+    const schedule = schedules.get(definition);
+    return previewed
+      .filter((each) => each.definition === definition)
+      .map((each) => ({ ...each, preview: { ...each.preview, ...(schedule && { schedule }) } }));
+  });
   const pending: JsonObject[] = [];
   const data = kinds.map(({ definition, preview }) => ({ definition: definition.metadata.name, ...preview }));
   return {
@@ -124,21 +131,29 @@ export async function previewKinds(
       const deadlineMs = performance.now() + timeoutMs;
       const failures: JsonObject[] = [];
       const completed: string[] = [];
-      const last = kinds.filter(({ preview }) => preview.followsOuter).reverse();
-      for (const { definition, preview } of [...kinds.filter((each) => !last.includes(each)), ...last]) {
+      const publishedWith = released.map(({ metadata }) => metadata.name ?? "");
+      for (const { definition, preview } of kinds) {
         const { name = "" } = definition.metadata;
+        const { kind } = definition.spec;
+        if (preview.followsOuter && pending.length + failures.length > 0) {
+          const message = "it goes out once the kinds that nest it no longer set the field which it removes";
+          host.stderr.write(`${printable(kind)}: revision ${preview.revision} waits: ${message}\n`);
+          pending.push({ definition: name, revision: preview.revision, reason: "Kind", message });
+          continue;
+        }
         using _ = watchTerminations(name, client, host);
         const message = await followRollout(
           definition,
           {
             ...printingProgress(client, host),
-            timeoutMs: deadlineMs - performance.now(),
+            timeoutMs: Math.max(deadlineMs - performance.now(), Math.min(timeoutMs, lastLookMs)),
             revision: preview.revision,
+            publishedWith,
             onGate({ revision, instances, updatedInstances, rollout }) {
               const { reason, message, stage, until } = rollout?.gate ?? {};
               pending.push({ definition: name, revision, instances, updatedInstances, reason, message, stage, until });
             },
-            hasFollowedOuter: preview.followsOuter && failures.length === 0,
+            hasFollowedOuter: preview.followsOuter,
           },
           completed,
         );

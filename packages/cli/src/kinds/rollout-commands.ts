@@ -1,7 +1,8 @@
 /** `slipway kinds approve`, `pause`, `undo` and `resume`. */
 
 import { connect } from "@slipway/deploy/node";
-import { approveKind, pauseKind, printable, resumeKind, undoKind } from "@slipway/kinds/operations";
+import { approveKind, pauseKind, printable, type RolloutChange, resumeKind, undoKind } from "@slipway/kinds/operations";
+import type { KubeClient } from "@slipway/objects";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { type ConnectionFlags, connectOptions } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
@@ -15,50 +16,73 @@ export interface RolloutFlags extends ConnectionFlags {
   readonly skip?: readonly string[];
   readonly revision?: string;
   readonly now?: boolean;
+  readonly release?: boolean;
 }
 
 export async function runUndo(name: string, flags: RolloutFlags, host: CliHost): Promise<ExitCode> {
   await using client = await connect(connectOptions(flags, host));
-  const { kind, revision, restored, wasWithdrawn, follow } = await undoKind(name, printingProgress(client, host));
-  host.stdout.write(`${kind}: revision ${revision} is withdrawn, and its instances return to ${restored}\n`);
-  if (wasWithdrawn) {
+  const changes = await undoKind(name, flags, printingProgress(client, host));
+  for (const { kind, revision, restored } of changes)
+    host.stdout.write(`${kind}: revision ${revision} is withdrawn, and its instances return to ${restored}\n`);
+  if (changes.every(({ wasWithdrawn }) => wasWithdrawn)) {
     const remedy = "Undo goes back only one step; to go further, apply the older code.";
     host.stderr.write(`warning: that revision was already withdrawn. ${remedy}\n`);
   }
-  const exitCode = flags.wait ? reportFailure(kind, await follow(flags.timeout * 1000), host) : exitCodes.success;
-  if (exitCode !== exitCodes.success) await printTerminations(name, client, host);
-  return exitCode;
+  return await follow(changes, flags, client, host);
 }
 
 export async function runResume(name: string, flags: RolloutFlags, host: CliHost): Promise<ExitCode> {
   await using client = await connect(connectOptions(flags, host));
   const { skip = [] } = flags;
-  const { kind, revision, follow } = await resumeKind(name, skip, printingProgress(client, host));
+  const changes = await resumeKind(name, flags, printingProgress(client, host));
   const without = skip.length === 0 ? "" : ` without ${listSome(skip)}`;
-  host.stdout.write(`${kind}: the rollout of revision ${revision} goes on${without}\n`);
-  const exitCode = flags.wait ? reportFailure(kind, await follow(flags.timeout * 1000), host) : exitCodes.success;
-  if (exitCode !== exitCodes.success) await printTerminations(name, client, host);
-  return exitCode;
+  for (const { kind, revision } of changes)
+    host.stdout.write(`${kind}: the rollout of revision ${revision} goes on${without}\n`);
+  return await follow(changes, flags, client, host);
 }
 
 export async function runApprove(name: string, flags: RolloutFlags, host: CliHost): Promise<ExitCode> {
   await using client = await connect(connectOptions(flags, host));
-  const options = { ...printingProgress(client, host), timeoutMs: flags.timeout * 1000 };
-  const { kind, revision, stage, follow } = await approveKind(name, flags, options);
-  const fact = stage === undefined ? "needs no further approval" : `is approved for ${stage}`;
-  host.stdout.write(
-    `${printable(`${kind}: revision ${revision} ${fact}`)}${flags.now ? ", and skips its waits and maintenance windows" : ""}\n`,
-  );
-  const exitCode = flags.wait ? reportFailure(kind, await follow(options.timeoutMs), host) : exitCodes.success;
-  if (exitCode !== exitCodes.success) await printTerminations(name, client, host);
-  return exitCode;
+  const changes = await approveKind(name, flags, {
+    ...printingProgress(client, host),
+    timeoutMs: flags.timeout * 1000,
+  });
+  for (const { kind, revision, stage } of changes) {
+    const fact = stage === undefined ? "needs no further approval" : `is approved for ${stage}`;
+    host.stdout.write(
+      `${printable(`${kind}: revision ${revision} ${fact}`)}${flags.now ? ", and skips its waits and maintenance windows" : ""}\n`,
+    );
+  }
+  return await follow(changes, flags, client, host);
 }
 
-export async function runPause(name: string, flags: ConnectionFlags, host: CliHost): Promise<ExitCode> {
+export async function runPause(
+  name: string,
+  flags: ConnectionFlags & Pick<RolloutFlags, "release">,
+  host: CliHost,
+): Promise<ExitCode> {
   await using client = await connect(connectOptions(flags, host));
-  const kind = await pauseKind(name, { client, signal: host.interrupted });
+  const kinds = await pauseKind(name, flags, { client, signal: host.interrupted });
+  const target = `${kinds[0]}${kinds.length > 1 ? " --release" : ""}`;
   host.stdout.write(
-    `${kind}: the rollout is paused, so no further wave begins. To go on: slipway kinds resume ${kind}\n`,
+    `${kinds.join(", ")}: the rollout is paused, so no further wave begins. To go on: slipway kinds resume ${target}\n`,
   );
   return exitCodes.success;
+}
+
+async function follow(
+  changes: readonly RolloutChange[],
+  { wait, timeout }: RolloutFlags,
+  client: KubeClient,
+  host: CliHost,
+): Promise<ExitCode> {
+  const deadlineMs = performance.now() + timeout * 1000;
+  let exitCode: ExitCode = exitCodes.success;
+  for (const change of wait ? changes : []) {
+    const failure = await change.follow(deadlineMs - performance.now());
+    if (failure === undefined) continue;
+    exitCode = reportFailure(change.kind, failure, host);
+    await printTerminations(change.name, client, host);
+  }
+  return exitCode;
 }

@@ -1,7 +1,7 @@
 /** `slipway kinds status`. */
 
 import { connect } from "@slipway/deploy/node";
-import { isControllerRunning, readKinds } from "@slipway/kinds/operations";
+import { findRelease, isControllerRunning, readKinds } from "@slipway/kinds/operations";
 import type { KubeClient } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -10,10 +10,11 @@ import type { CliHost } from "../host.ts";
 import { formatData } from "../output/data.ts";
 import { formatError } from "../output/error.ts";
 import { formatKind, formatKinds } from "./format-status.ts";
-import { readExplainedKind } from "./terminations.ts";
+import { type ExplainedStatus, readExplainedKind } from "./terminations.ts";
 
 export interface StatusFlags extends ConnectionFlags {
   readonly watch?: boolean;
+  readonly release?: boolean;
   readonly output: "text" | "json" | "yaml";
 }
 
@@ -50,17 +51,24 @@ export async function runStatus(name: string | undefined, flags: StatusFlags, ho
 async function read(
   name: string | undefined,
   client: KubeClient,
-  { output }: StatusFlags,
+  { output, release }: StatusFlags,
   host: CliHost,
 ): Promise<Reading> {
   const signal = host.interrupted;
-  const found =
-    name === undefined ? { kinds: await readKinds(client, signal) } : await readExplainedKind(name, client, signal);
+  const explained: ExplainedStatus[] = [];
+  const names =
+    name === undefined
+      ? []
+      : release
+        ? (await findRelease(name, { release }, client, signal)).release.map(({ metadata }) => metadata.name ?? "")
+        : [name];
+  for (const each of names) explained.push(await readExplainedKind(each, client, signal));
+  const kinds = name === undefined ? await readKinds(client, signal) : explained;
   const now = host.server.now();
-  const data = JSON.stringify(found);
-  const text = "kinds" in found ? formatKinds(found.kinds) : formatKind(found, now);
+  const data = JSON.stringify(name === undefined || release ? { kinds } : kinds[0]);
+  const text = name === undefined ? formatKinds(kinds) : explained.map((each) => formatKind(each, now)).join("\n");
   const isRunning = await isControllerRunning(client, now, signal);
-  const isUseful = isRunning || ("kinds" in found && found.kinds.length === 0);
+  const isUseful = isRunning || kinds.length === 0;
   return {
     data,
     stdout: output === "text" ? text : formatData(JSON.parse(data), output),

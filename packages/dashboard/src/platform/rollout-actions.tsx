@@ -73,6 +73,8 @@ function ActionDialog({ action, definition, onClose }: Choice & { onClose(): voi
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState<Error>();
   useEffect(() => dialog.current?.showModal(), []);
+  const { revision: latest, rollout: { release } = {} } = statusOf(definition);
+  const others = release?.revisions.filter((each) => each !== latest) ?? [];
   const close = () => dialog.current?.close();
 
   function submit(event: Event): void {
@@ -93,6 +95,15 @@ function ActionDialog({ action, definition, onClose }: Choice & { onClose(): voi
           {labels[action]} the rollout of {definition.spec.kind}?
         </h2>
         <p>{effectOf({ action, definition })}</p>
+        {others.length > 0 && (
+          <p>
+            This applies to the whole release, which also has {others.join(", ")}, as does{" "}
+            <code>
+              slipway kinds {action} {definition.spec.kind} --release
+            </code>
+            .
+          </p>
+        )}
         <Failure error={error} />
         <div class="dialog-actions">
           <button type="button" class="button" onClick={close}>

@@ -9,7 +9,7 @@ export { KindsController } from "./definitions/kinds-controller.ts";
 export { readLiveInstance } from "./definitions/live-instance.ts";
 export { type AdoptionPreview, previewAdoption } from "./definitions/preview-adoption.ts";
 export { type KindPreview, previewKind } from "./definitions/preview-kind.ts";
-export { previewOrder } from "./definitions/preview-schedule.ts";
+export { previewRelease } from "./definitions/preview-schedule.ts";
 export type { ChildChange, InstancePreview } from "./rollouts/preview-instance.ts";
 export { revisionOf } from "./rollouts/revisions.ts";
 export type { Transition } from "./transition.ts";

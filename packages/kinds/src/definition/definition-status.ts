@@ -30,7 +30,7 @@ export interface RolloutStatus extends JsonObject {
   readonly readySince?: string | undefined;
   /** The instances that `slipway kinds resume --skip` has left out. */
   readonly skipped?: readonly string[] | undefined;
-  /** The definition of the nested kind whose rollout has to complete first. */
+  /** The definition of the linked kind whose stop, refusal or undo has halted the rollout. */
   readonly waitsFor?: string | undefined;
   /** The instances that hold up or have stopped the rollout because they are not ready, or the first 200 of them. */
   readonly down?: readonly string[] | undefined;
@@ -51,11 +51,10 @@ export interface RolloutStatus extends JsonObject {
   readonly gate?: RolloutGate | undefined;
   /** The present stage, from 1. */
   readonly stage?: number | undefined;
-  /** By stage, how many instances take part, and how many of them run the revision. */
-  readonly stages?: readonly { readonly instances: number; readonly updated: number }[] | undefined;
+  readonly stages?: readonly StageCounts[] | undefined;
   /** The stages that are proved and watched, each by its selector, or `*` if it has none. */
   readonly passed?: readonly string[] | undefined;
-  /** The stages that `slipway kinds approve` has opened, in the same form. */
+  /** The stages that `slipway kinds approve` has opened, in the same form. `STAGE for REVISION` covers a linked kind. */
   readonly approved?: readonly string[] | undefined;
   /** When the `waitSeconds` of a stage began. */
   readonly watched?: { readonly stage: string; readonly since: string } | undefined;
@@ -73,10 +72,31 @@ export interface RolloutStatus extends JsonObject {
   readonly isReturn?: boolean | undefined;
   /** The instances that the stable revision was still waiting for when this one replaced it. */
   readonly interrupted?: readonly string[] | undefined;
+  readonly release?: ReleaseNote | undefined;
+}
+
+/** How many instances take part in a stage, and how many of them run the revision. */
+interface StageCounts extends JsonObject {
+  readonly instances: number;
+  readonly updated: number;
+  /** These two are present in a release of trees, whose stages may be those of another kind. */
+  readonly title?: string | undefined;
+  readonly needsApproval?: boolean | undefined;
+}
+
+/** The release that a revision of a linked kind belongs to. */
+export interface ReleaseNote extends JsonObject {
+  readonly format: 1;
+  /** The revisions that went out together, and are still the latest of their kinds. */
+  readonly revisions: readonly string[];
+  /** The definitions of the nested kinds whose earlier releases are still under way. */
+  readonly after?: readonly string[] | undefined;
+  /** Whether the revision has done nothing yet but go to broken trees, for which it waits for no other kind. */
+  readonly isFix?: boolean | undefined;
 }
 
 export interface RolloutGate extends JsonObject {
-  /** `Wait` is for `waitSeconds`, `Kind` for a related kind, and `Settling` for an instance that may soon give a `Proof`. */
+  /** `Wait` is for `waitSeconds`, `Kind` for another release, and `Settling` for an instance that may soon give a `Proof`. */
   readonly reason: "Approval" | "Window" | "Wait" | "Paused" | "Proof" | "Kind" | "Settling";
   readonly message: string;
   /** From 1. */
@@ -86,6 +106,8 @@ export interface RolloutGate extends JsonObject {
   /** The definition of the kind that is awaited, and whether that goes on without a person or a window. */
   readonly kind?: string | undefined;
   readonly isBrief?: boolean | undefined;
+  /** With `Approval` in a release of trees: the stages that are awaited, and the definitions that declare them. */
+  readonly approvals?: readonly Readonly<Record<"definition" | "kind" | "stage", string>>[] | undefined;
   /** Whether somebody has approved or resumed the rollout since the controller wrote this. */
   readonly isOutdated?: boolean | undefined;
 }

@@ -119,6 +119,7 @@ const status: JsonObject = {
         unchanged: texts,
         isReturn: { type: "boolean" },
         interrupted: texts,
+        release: described("The revisions of linked kinds that went out together.", open),
       },
     },
   },

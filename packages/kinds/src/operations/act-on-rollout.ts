@@ -1,27 +1,49 @@
 import { type KubeClient, SlipwayError } from "@slipway/objects";
 import { statusOf } from "../definition/definition-status.ts";
-import { offeredActions } from "../rollout-model/gate-status.ts";
+import type { KindDefinition } from "../definition/kind-definition.ts";
+import { offeredActions, type RolloutAction } from "../rollout-model/gate-status.ts";
+import { approveKind, pauseKind } from "./approve-and-pause.ts";
 import { approveRollout, pauseRollout, resumeRollout, undoRollout } from "./change-rollout.ts";
-import { changeDefinition } from "./find-definition.ts";
+import { changeDefinition, findRelease } from "./find-definition.ts";
+import { resumeKind, undoKind } from "./undo-and-resume.ts";
 
 const writes = { approve: approveRollout, pause: pauseRollout, resume: resumeRollout, undo: undoRollout } as const;
 
 /** What a person has chosen, and the revision and the state that they were looking at. */
 type Choice = Readonly<Record<"name" | "action" | "revision" | "stage" | "reason", string>>;
 
-/** @throws {SlipwayError} `USAGE` if the rollout has moved on, so that the action would mean something else. */
+/**
+ * Acts on the whole release of a kind that is linked to others.
+ *
+ * @throws {SlipwayError} `USAGE` if the rollout has moved on, so that the action would mean something else.
+ */
 export async function actOnRollout(choice: Choice, client: KubeClient, signal: AbortSignal): Promise<void> {
-  await changeDefinition(choice.name, client, signal, async (definition) => {
-    const { revision, rollout } = statusOf(definition);
-    const action = offeredActions(definition).find((each) => each === choice.action);
-    const hasMovedOn =
-      revision !== choice.revision ||
-      (action === "approve" && String(rollout?.gate?.stage) !== choice.stage) ||
-      (action === "resume" && (rollout?.stopped?.reason ?? "") !== choice.reason);
-    if (action === undefined || hasMovedOn)
-      throw new SlipwayError("The rollout has changed meanwhile, so nothing was done. Look at it again.", {
-        code: "USAGE",
-      });
-    await writes[action](definition, client, { signal });
+  const { name, revision } = choice;
+  const { definition, linked } = await findRelease(name, {}, client, signal);
+  if (linked.length === 1)
+    return changeDefinition(
+      name,
+      client,
+      signal,
+      async (found) => void (await writes[confirm(choice, found)](found, client, { signal })),
+    );
+  const options = { client, signal, onProgress: () => {}, now: () => new Date(), timeoutMs: 10_000 };
+  const act = { approve: approveKind, pause: pauseKind, resume: resumeKind, undo: undoKind }[
+    confirm(choice, definition)
+  ];
+  const scope = { release: true, revision };
+  await act(name, scope, options);
+}
+
+function confirm(choice: Choice, definition: KindDefinition): RolloutAction {
+  const { revision, rollout } = statusOf(definition);
+  const action = offeredActions(definition).find((each) => each === choice.action);
+  const hasMovedOn =
+    revision !== choice.revision ||
+    (action === "approve" && String(rollout?.gate?.stage) !== choice.stage) ||
+    (action === "resume" && (rollout?.stopped?.reason ?? "") !== choice.reason);
+  if (action !== undefined && !hasMovedOn) return action;
+  throw new SlipwayError("The rollout has changed meanwhile, so nothing was done. Look at it again.", {
+    code: "USAGE",
   });
 }

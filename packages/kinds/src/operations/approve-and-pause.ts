@@ -1,45 +1,110 @@
-/** Approving and pausing the rollout of a kind that a user has named. */
-import { statusOf } from "../definition/definition-status.ts";
+/** Approving and pausing the rollout of a kind that a user has named, or its whole release. */
+import { SlipwayError } from "@slipway/objects";
+import { statusOf, withdrawnOf } from "../definition/definition-status.ts";
+import type { KindDefinition } from "../definition/kind-definition.ts";
+import { lastCompleted } from "../rollout-model/assignment.ts";
+import { nextApproval } from "../rollout-model/gate-status.ts";
+import { nameOf, nestedKinds } from "../rollout-model/links.ts";
+import { releaseOf } from "../rollout-model/release/releases.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { type Approval, approveRollout, pauseRollout } from "./change-rollout.ts";
-import { watchDefinition } from "./definitions.ts";
-import { changeDefinition, findDefinition } from "./find-definition.ts";
+import { whenSeen } from "./definitions.ts";
+import { changeDefinition, findRelease, type Scope } from "./find-definition.ts";
 import { followRollout } from "./follow-rollout.ts";
 import type { RolloutChange } from "./undo-and-resume.ts";
 
-/** `stage` is the title of the stage that is approved, if one needed that. */
+/** Has an entry for each revision that is covered. `stage` is the title of its stage that is approved, if one needed that. */
 export async function approveKind(
   name: string,
-  approval: Approval,
+  { revision, now, release }: Approval & Scope,
   options: WaitOptions,
-): Promise<RolloutChange & { readonly stage: string | undefined }> {
+): Promise<readonly (RolloutChange & { readonly stage: string | undefined })[]> {
   const { client, signal } = options;
-  const { metadata } = await findDefinition(name, client, signal);
-  // Just after an apply, the status still names the revision before.
-  await whileControllerRuns(options, (waiting) =>
-    watchDefinition(
-      metadata.name ?? "",
-      client,
-      waiting,
-      (found) => statusOf(found).observedGeneration === found?.metadata.generation || undefined,
-    ),
-  );
-  let { revision } = approval;
-  return changeDefinition(name, client, signal, async (definition) => {
-    revision ??= statusOf(definition).revision ?? ""; // a retry must not approve a successor
+  // Just after an apply, a status still names the revision before.
+  const names = (await findRelease(name, {}, client, signal)).linked.map(nameOf);
+  await whileControllerRuns(options, (waiting) => whenSeen(names, client, waiting));
+  const { definition, linked } = await findRelease(name, {}, client, signal);
+  const covered = findCovered(definition, linked, { revision, release });
+  const nestsCovered = (outer: KindDefinition): boolean =>
+    nestedKinds(outer, linked).some((each) => covered.includes(each));
+  const declaring = release ? linked.filter((each) => covered.includes(each) || nestsCovered(each)) : [definition];
+  const gate = covered.map((each) => statusOf(each).rollout?.gate).find((each) => each?.reason === "Approval");
+  if (gate && !now && declaring.every((kind) => covered.every((each) => nextApproval(kind, each) === undefined))) {
+    const fact = `${definition.spec.kind} declares no stage that needs approval. The rollout's ${gate.message}`;
+    throw new SlipwayError(`KindDefinition/${nameOf(definition)}: ${fact}`, { code: "USAGE" });
+  }
+  // A tree that waits for its window gets all the stable revisions that it lacks.
+  const late = covered.some(isStable) ? linked.filter((each) => isOpen(each) && isStable(each)) : [];
+  const hurried = [...new Set([...covered.flatMap((each) => releaseOf(each, linked)), ...late])];
+  const stages = new Map<KindDefinition, string>();
+  for (const kind of declaring.includes(definition) ? declaring : [...declaring, definition]) {
+    const below = covered.filter((each) => each === kind || nestedKinds(kind, linked).includes(each));
+    const scope = linked.length === 1 ? undefined : { covered: below, hurried };
+    const approval = {
+      revision: scope ? undefined : (revision ?? statusOf(kind).revision),
+      now: now && kind === definition,
+    };
+    const titles = await changeDefinition(nameOf(kind), client, signal, (found) =>
+      approveRollout(found, client, { ...approval, scope, signal }),
+    );
+    for (const [index, each] of below.entries()) if (titles[index] !== undefined) stages.set(each, titles[index]);
+  }
+  return covered.map((each) => {
+    const { revision = "", rollout } = statusOf(each);
+    const isOpened =
+      rollout?.gate?.reason === "Approval"
+        ? rollout.gate.approvals?.some((one) => declaring.map(nameOf).includes(one.definition))
+        : now && rollout?.gate?.until;
+    const answered = isOpened ? rollout?.gate : undefined;
     return {
-      kind: definition.spec.kind,
+      name: nameOf(each),
+      kind: each.spec.kind,
       revision,
-      stage: await approveRollout(definition, client, { ...approval, revision, signal }),
-      follow: (timeoutMs) => followRollout(definition, { ...options, timeoutMs, revision }),
+      stage: stages.get(each),
+      follow: (timeoutMs) => followRollout(each, { ...options, timeoutMs, revision, answered }),
     };
   });
 }
 
-/** Resolves to the name of the kind. */
-export function pauseKind(name: string, { client, signal }: Pick<WaitOptions, "client" | "signal">): Promise<string> {
-  return changeDefinition(name, client, signal, async (definition) => {
-    await pauseRollout(definition, client, { signal });
-    return definition.spec.kind;
-  });
+/** The definitions whose latest revisions an approval is about: those under way in the kind and in what it nests, or in its release. */
+function findCovered(
+  definition: KindDefinition,
+  linked: readonly KindDefinition[],
+  { revision, release }: Approval & Scope,
+): readonly KindDefinition[] {
+  const all = release
+    ? releaseOf(definition, linked)
+    : linked.filter((each) => each === definition || nestedKinds(definition, linked).includes(each));
+  const named = all.find((each) => statusOf(each).revision === revision);
+  if (revision !== undefined && named === undefined) {
+    const fact = `revision ${revision} was replaced, or was never published. The latest is ${statusOf(definition).revision}.`;
+    throw new SlipwayError(`KindDefinition/${nameOf(definition)}: ${fact}`, { code: "USAGE" });
+  }
+  const open = all.filter((each) => isOpen(each) && (named === undefined || releaseOf(named, linked).includes(each)));
+  return open.length > 0 ? open : [definition];
+}
+
+function isStable(definition: KindDefinition): boolean {
+  return lastCompleted(definition) === statusOf(definition).revision;
+}
+
+function isWithdrawn(definition: KindDefinition): boolean {
+  return withdrawnOf(definition).includes(statusOf(definition).revision ?? "");
+}
+
+function isOpen(definition: KindDefinition): boolean {
+  return !isWithdrawn(definition) && (!isStable(definition) || statusOf(definition).rollout?.gate !== undefined);
+}
+
+/** Resolves to the kinds that are paused, the named one first. */
+export async function pauseKind(
+  name: string,
+  scope: Scope,
+  { client, signal }: Pick<WaitOptions, "client" | "signal">,
+): Promise<readonly string[]> {
+  const { definition, release } = await findRelease(name, scope, client, signal);
+  const paused = [definition, ...release.filter((each) => each !== definition && !isWithdrawn(each))];
+  for (const each of paused)
+    await changeDefinition(nameOf(each), client, signal, (found) => pauseRollout(found, client, { signal }));
+  return paused.map(({ spec }) => spec.kind);
 }

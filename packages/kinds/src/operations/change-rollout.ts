@@ -7,12 +7,14 @@ import {
   type RequestOptions,
   SlipwayError,
   textAt,
+  textsAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { type RolloutStatus, statusOf, withdrawnAnnotation, withdrawnOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { parseKey } from "../definition/names.ts";
 import { rolloutRecordOf } from "../definition/rollout-record.ts";
+import { haste, withApproval } from "../rollout-model/approvals.ts";
 import { lastCompleted } from "../rollout-model/assignment.ts";
 import { withdrawnMessage } from "../rollout-model/describe.ts";
 import { nextApproval, withOutdatedGate } from "../rollout-model/gate-status.ts";
@@ -76,10 +78,12 @@ export async function resumeRollout(
   const inner = !waitsOn && waitsFor && (await client.get({ ...refOf(definition), name: waitsFor }, { signal }));
   if (
     inner &&
+    skip.length === 0 &&
     !withdrawn.includes(revision) &&
     !["Withdrawn", "Complete"].includes(kindPhaseOf(inner as KindDefinition))
   ) {
-    const fact = `its rollout waits for that of the nested kind ${textAt(inner, "spec", "kind")}`;
+    const isNested = textsAt(definition, "spec", "creates").includes(inner.metadata.name ?? "");
+    const fact = `its rollout waits for that of the ${isNested ? "nested" : "linked"} kind ${textAt(inner, "spec", "kind")}`;
     throw new SlipwayError(`${describe(definition)}: ${fact}. Fix, resume or undo that first.`, { code: "USAGE" });
   }
   const rollout = afterResume(present, skip, present.paused === undefined && awaitsProof(definition));
@@ -102,19 +106,50 @@ export interface Approval {
   readonly now?: boolean | undefined;
 }
 
+/** For a kind that is linked to others: the definitions whose revisions get the approval, and those that `now` hurries. */
+interface ApprovalScope {
+  readonly covered: readonly KindDefinition[];
+  readonly hurried: readonly KindDefinition[];
+}
+
 /**
- * Passes the approval that a rollout waits for, or else its next one.
+ * Passes the approval of this kind's stages that a rollout waits for, or else its next one.
  *
- * @returns the title of that stage, or `undefined` if none needs approval
+ * @returns for each revision that is covered, the title of that stage, or `undefined` if none needs approval
  * @throws {SlipwayError} `USAGE` if that rollout is stopped, withdrawn or replaced; a conflict if the definition has changed.
  */
 export async function approveRollout(
-  definition: KubernetesObject,
+  found: KubernetesObject,
   client: KubeClient,
-  { revision, now = false, signal }: RequestOptions & Approval = {},
-): Promise<string | undefined> {
+  {
+    revision,
+    now = false,
+    scope,
+    signal,
+  }: RequestOptions & Approval & { readonly scope?: ApprovalScope | undefined } = {},
+): Promise<readonly (string | undefined)[]> {
+  const definition = found as KindDefinition; // its schema is in the CRD
+  const covered = scope?.covered ?? [definition];
+  for (const each of covered) assertApprovable(each, revision);
+  const stages = covered.map((each) =>
+    nextApproval(definition, each.metadata.name === definition.metadata.name ? definition : each),
+  );
+  if (!now && stages.every((stage) => stage === undefined)) return stages.map(() => undefined);
+  // These are the revisions that the user has seen, so a retry approves no successor.
+  const revisionsOf = (some: readonly KindDefinition[]): readonly string[] =>
+    scope ? some.map((each) => textAt(each, "status", "revision")) : [];
+  let { status } = rolloutOf(definition, []);
+  for (const [index, stage] of stages.entries())
+    if (stage) status = withApproval(status, stage.id, revisionsOf(covered.slice(index, index + 1)));
+  if (now) status = withApproval(status, haste, revisionsOf(scope?.hurried ?? []));
+  const written = await writeRollout(definition, status, client, { signal });
+  if (status.isHurried && statusOf(written).rollout?.isHurried === undefined) refuse(definition, outdatedCrd);
+  return stages.map((stage) => stage?.title);
+}
+
+function assertApprovable(definition: KindDefinition, revision: string | undefined): void {
   const present = presentRollout(definition);
-  const [phase, kind] = [kindPhaseOf(definition), textAt(definition, "spec", "kind")];
+  const phase = kindPhaseOf(definition);
   if (revision !== undefined && revision !== present.revision)
     refuse(definition, `revision ${revision} was replaced, or was never published. The latest is ${present.revision}.`);
   if (statusOf(definition).observedGeneration !== definition.metadata.generation)
@@ -122,16 +157,8 @@ export async function approveRollout(
   if (present.stopped !== undefined || phase === "Stopped" || phase === "Refused")
     refuse(
       definition,
-      `the rollout of revision ${present.revision} is stopped, so it cannot be approved. To see why: slipway kinds status ${kind}`,
+      `the rollout of revision ${present.revision} is stopped, so it cannot be approved. To see why: slipway kinds status ${definition.spec.kind}`,
     );
-  const stage = nextApproval(definition as KindDefinition); // its schema is in the CRD
-  if (stage === undefined && !now) return undefined;
-  const approved = stage && { approved: [...new Set([...(present.approved ?? []), stage.id])] };
-  const written = await writeRollout(definition, { ...present, ...approved, ...(now && { isHurried: true }) }, client, {
-    signal,
-  });
-  if (now && statusOf(written).rollout?.isHurried === undefined) refuse(definition, outdatedCrd);
-  return stage?.title;
 }
 
 /**

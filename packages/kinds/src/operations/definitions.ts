@@ -1,5 +1,7 @@
 /** Recognizing and watching KindDefinitions. */
+
 import { type GroupVersionKind, type JsonObject, type KubeClient, parseApiVersion, textAt } from "@slipway/objects";
+import { statusOf } from "../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
 import { watchUntil } from "./watch-until.ts";
 
@@ -36,4 +38,16 @@ export function watchDefinition<Result>(
 /** Messages and names come from the cluster, and must not be able to control the terminal. */
 export function printable(text: string): string {
   return text.replace(/\s*\n\s*/g, " ").replace(/\p{Cc}/gu, " ");
+}
+
+/** Resolves once the controller has reported on the latest change of each of these definitions. */
+export async function whenSeen(names: readonly string[], client: KubeClient, signal: AbortSignal): Promise<true> {
+  for (const name of names)
+    await watchDefinition(
+      name,
+      client,
+      signal,
+      (found) => statusOf(found).observedGeneration === found?.metadata.generation || undefined,
+    );
+  return true;
 }

@@ -2,13 +2,43 @@ import { hasReason } from "@slipway/controller";
 import { type KubeClient, SlipwayError } from "@slipway/objects";
 import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
 import { isNameOf } from "../definition/names.ts";
+import { linkedWith } from "../rollout-model/links.ts";
+import { releaseOf } from "../rollout-model/release/releases.ts";
 import { assertKindsServed } from "./await-controller.ts";
 import { printable } from "./definitions.ts";
 
 /** @param name the kind or its plural, with or without the group */
 export async function findDefinition(name: string, client: KubeClient, signal: AbortSignal): Promise<KindDefinition> {
+  return (await findRelease(name, {}, client, signal)).definition;
+}
+
+/** What a command acts on. */
+export interface Scope {
+  /** Whether it is all revisions that went out with the kind's latest. @default false */
+  readonly release?: boolean | undefined;
+}
+
+interface FoundRelease {
+  readonly definition: KindDefinition;
+  /** In these two lists, each kind comes after those that it nests. */
+  readonly linked: readonly KindDefinition[];
+  readonly release: readonly KindDefinition[];
+}
+
+export async function findRelease(
+  name: string,
+  { release }: Scope,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<FoundRelease> {
   await assertKindsServed(client, signal);
   const all = (await client.list(kindDefinitionKind, { signal })).items as readonly KindDefinition[];
+  const definition = pick(name, all);
+  const linked = linkedWith(definition, all);
+  return { definition, linked, release: release ? releaseOf(definition, linked) : [definition] };
+}
+
+function pick(name: string, all: readonly KindDefinition[]): KindDefinition {
   const found = all.filter(({ spec }) => isNameOf(spec, name));
   if (found.length === 1) return found[0] as KindDefinition;
   const names = (found.length > 0 ? found : all).map(({ spec }) => `${spec.kind}.${spec.group}`).join(", ");

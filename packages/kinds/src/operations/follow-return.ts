@@ -2,13 +2,16 @@ import { storedFindingsOf } from "@slipway/deploy/engine";
 import { type Compiled, conditionOf, isJsonObject, type KubernetesObject, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { statusOf } from "../definition/definition-status.ts";
-import type { KindDefinition } from "../definition/kind-definition.ts";
+import { type KindDefinition, progressDeadlineSecondsOf } from "../definition/kind-definition.ts";
 import { countInstances, listSome } from "../definition/names.ts";
 import type { RevisionHistory } from "../rollout-model/blame.ts";
-import { isPaused, rolloutInstanceOf } from "../rollout-model/instance.ts";
+import { isPaused, type RolloutInstance, rolloutInstanceOf } from "../rollout-model/instance.ts";
+import { nameOf } from "../rollout-model/links.ts";
+import { forestOf } from "../rollout-model/release/trees.ts";
 import { describeReturn } from "../rollout-model/return.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { instanceKindOf, isKindDefinition } from "./definitions.ts";
+import { readLinked } from "./read-linked.ts";
 import { keyOf, watchUntil } from "./watch-until.ts";
 
 /**
@@ -76,6 +79,46 @@ export async function followReturn(
   const causes = pending.map((each) => `${keyOf(each)} (${textAt(conditionOf(each, "Ready"), "message")})`);
   return `${hasEnded ? "not ready with the earlier code either" : "timed out waiting for"}: ${listSome(causes, ", ", 5)}${stays && `; ${stays}`}`;
 }
+
+/** Waits for the outermost ancestors of instances that have returned, unless their trees were down before. Returns which stay down. */
+export async function followAncestors(
+  definition: KindDefinition,
+  linked: readonly KindDefinition[],
+  moved: readonly KubernetesObject[],
+  options: WaitOptions,
+): Promise<string | undefined> {
+  const { client } = options;
+  const keys = moved
+    .map(rolloutInstanceOf)
+    .flatMap(({ key, change }) => (change?.tree?.root && change.tree.was !== "Down" ? key : []));
+  if (keys.length === 0) return undefined;
+  const members = forestOf(await readLinked(linked, client, options.signal)).get(nameOf(definition));
+  const roots = keys.flatMap((key) => members?.get(key)?.ancestors.slice(-1) ?? []);
+  for (const outer of new Set(roots.map((root) => root.definition))) {
+    const awaited = roots.flatMap((root) => (root.definition === outer ? root.instance.key : []));
+    let down: readonly RolloutInstance[] = [];
+    const decide = (instances: ReadonlyMap<string, KubernetesObject>): true | undefined => {
+      down = [...new Set(awaited)]
+        .flatMap((key) => instances.get(key) ?? [])
+        .map(rolloutInstanceOf)
+        .filter(({ isActive, isReady }) => isActive && !isReady);
+      return down.length === 0 || undefined;
+    };
+    const kind = await instanceKindOf(outer, client, options.signal);
+    const timeoutMs = Math.min(
+      options.timeoutMs,
+      progressDeadlineSecondsOf(outer.spec.rollout ?? {}) * 1000 + recoveryMs,
+    );
+    if (await whileControllerRuns({ ...options, timeoutMs }, (signal) => watchUntil(client, kind, { signal }, decide)))
+      continue;
+    const causes = down.map(({ key, trouble }) => `${outer.spec.kind} ${key} (${trouble?.message})`);
+    return `its instances have returned, but what nests them is not ready: ${listSome(causes, ", ", 5)}`;
+  }
+  return undefined;
+}
+
+/** The time that an ancestor gets on top of its own deadline, in milliseconds. */
+const recoveryMs = 10_000;
 
 function whyLeft(instance: KubernetesObject): string | undefined {
   return storedFindingsOf(instance).find(({ reason }) => reason === "UndoDeclined")?.message;

@@ -1,18 +1,23 @@
 import { conditionOf, jsonEquals, SlipwayError, textAt } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
-import { type DefinitionStatus, statusOf, withdrawnOf } from "../definition/definition-status.ts";
+import { type DefinitionStatus, type RolloutGate, statusOf, withdrawnOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { parseKey } from "../definition/names.ts";
 import { regressionOf } from "../record/failing-conditions.ts";
 import { lastCompleted } from "../rollout-model/assignment.ts";
+import { targetOf } from "../rollout-model/phase.ts";
 import { stateOf } from "../rollout-model/reported-state.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
-import { watchDefinition } from "./definitions.ts";
+import { watchDefinition, whenSeen } from "./definitions.ts";
 
 interface FollowOptions extends WaitOptions {
   readonly hasFollowedOuter?: boolean | undefined;
   /** The revision of the definition's code. It is a failure if another replaces it. @default whichever is the latest */
   readonly revision?: string | undefined;
+  /** The definitions that are published with this one. Until the controller has seen them, its status may be obsolete. */
+  readonly publishedWith?: readonly string[] | undefined;
+  /** A gate that the user has just opened by a write to another definition. */
+  readonly answered?: RolloutGate | undefined;
   /** Called if the wait ends at a gate, such as an approval or a closed window. */
   readonly onGate?: ((status: DefinitionStatus) => void) | undefined;
 }
@@ -20,7 +25,7 @@ interface FollowOptions extends WaitOptions {
 /**
  * Reports each wave of a definition's rollout until it ends or rests at a gate. Returns why it has failed, if it has.
  *
- * @param completed the definitions whose rollouts have just been completed. A report that still waits for one is obsolete.
+ * @param completed the definitions whose rollouts have just been completed or resumed. A report that still waits for one is obsolete.
  */
 export async function followRollout(
   { metadata, spec }: KindDefinition,
@@ -30,14 +35,15 @@ export async function followRollout(
   const { client, onProgress } = options;
   let [step, last] = ["", "the controller has not reported on it yet"];
   let wave: readonly string[] = [];
-  let unchecked = 0;
+  let [unchecked, target] = [0, spec.kind];
   const deadlineMs = options.now().getTime() + options.timeoutMs;
   const decide = (definition: KindDefinition | undefined): { readonly failure?: string } | undefined => {
     if (definition === undefined) return { failure: "its definition was deleted" };
     const { state, reason, message } = stateOf(definition);
     const status = statusOf(definition);
     unchecked = state === "unseen" ? (status.instances ?? 0) : 0;
-    if (state === "unseen") return undefined;
+    if (state === "unseen" || (options.answered && jsonEquals(options.answered, status.rollout?.gate)))
+      return undefined;
     const { revision = status.revision } = options;
     if (revision !== status.revision && !hasSameCode(spec, definition.spec)) {
       // It may have been completed while the command followed another kind.
@@ -48,7 +54,8 @@ export async function followRollout(
         failure: `revision ${revision} was replaced by ${status.revision} before its rollout was complete.${before}`,
       };
     }
-    if (completed.includes(status.rollout?.gate?.kind ?? status.rollout?.waitsFor ?? "")) return undefined;
+    const awaited = status.rollout?.gate?.kind ?? status.rollout?.waitsFor ?? "";
+    if (awaited !== metadata.name && completed.includes(awaited)) return undefined;
     // The controller looks at a refused definition again after a while.
     if (options.hasFollowedOuter === true && reason === "IncompatibleSchema") {
       last = message;
@@ -63,22 +70,24 @@ export async function followRollout(
     if (next !== step && rollout?.gate?.reason === "Wait" && Date.parse(rollout.gate.until ?? "") > deadlineMs)
       onProgress(`${spec.kind}: this command will time out before then. Give it a longer --timeout, or --no-wait.`);
     step = next;
+    target = targetOf({ kind: spec.kind, status: rollout });
     if (state === "ready" && rollout?.gate !== undefined) options.onGate?.(status);
     return state === "ready" || reason === "Deleting" ? {} : undefined;
   };
   try {
-    const ended = await whileControllerRuns(options, (signal) => {
+    const ended = await whileControllerRuns(options, async (signal) => {
       void pause(EXPLAIN_MS, signal).then(() => {
         if (signal.aborted || unchecked < manyInstances) return;
         onProgress(`${spec.kind}: waiting for the controller to check ${unchecked} instances`);
       });
       void explainWaits(spec, () => wave, options, signal);
+      await whenSeen(options.publishedWith ?? [], client, signal);
       return watchDefinition(metadata.name ?? "", client, signal, decide);
     });
     return ended === undefined ? `timed out: ${last}. The rollout goes on without this command.` : ended.failure;
   } catch (error) {
     if (options.signal.aborted) {
-      onProgress(`${spec.kind}: the rollout goes on. To go back: slipway kinds undo ${spec.kind}`);
+      onProgress(`${spec.kind}: the rollout goes on. To go back: slipway kinds undo ${target}`);
     }
     if (SlipwayError.isSlipwayError(error) && error.code === "NO_CONTROLLER") return error.message;
     throw error;

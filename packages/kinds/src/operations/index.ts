@@ -16,12 +16,12 @@ export {
 export { asControllerAccount } from "./controller-account.ts";
 export { isKindDefinition, printable } from "./definitions.ts";
 export { prepareKindDeletion } from "./delete-kinds.ts";
-export { findDefinition } from "./find-definition.ts";
+export { findDefinition, findRelease } from "./find-definition.ts";
 export { prepareReturn } from "./follow-return.ts";
 export { followRollout } from "./follow-rollout.ts";
 export { readKind, readKindStatus, readKinds } from "./read-kinds.ts";
 export { releaseAccounts } from "./release-accounts.ts";
 export { setUpController } from "./set-up-controller.ts";
 export { explainUnattended, findUnpublishedKinds } from "./unattended-instances.ts";
-export { resumeKind, undoKind } from "./undo-and-resume.ts";
+export { type RolloutChange, resumeKind, undoKind } from "./undo-and-resume.ts";
 export { watchUntil } from "./watch-until.ts";

@@ -6,10 +6,13 @@ import { statusOf } from "../definition/definition-status.ts";
 import { hashOf } from "../definition/hash.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../definition/kind-definition.ts";
 import { kindLabel } from "../definition/names.ts";
-import { rolloutInstanceOf } from "../rollout-model/instance.ts";
+import { type RolloutInstance, rolloutInstanceOf } from "../rollout-model/instance.ts";
 import { type KindStatus, kindStatusOf } from "../rollout-model/kind-status.ts";
+import { nests } from "../rollout-model/links.ts";
+import { surroundingsOf, withLeftOut } from "../rollout-model/release/standing.ts";
 import { assertKindsServed } from "./await-controller.ts";
-import { findDefinition } from "./find-definition.ts";
+import { findRelease } from "./find-definition.ts";
+import { readLinked } from "./read-linked.ts";
 
 /** Every kind, without the revisions that nothing uses. */
 export async function readKinds(client: KubeClient, signal: AbortSignal): Promise<readonly KindStatus[]> {
@@ -21,13 +24,18 @@ export async function readKinds(client: KubeClient, signal: AbortSignal): Promis
 }
 
 export async function readKind(name: string, client: KubeClient, signal: AbortSignal): Promise<KindStatus> {
-  const definition = await findDefinition(name, client, signal);
+  const { definition, linked } = await findRelease(name, {}, client, signal);
   const labelSelector = `${kindLabel}=${hashOf(definition.metadata.name ?? "")}`;
   // Revisions hold code, so somebody on call may not be allowed to read them.
   const { items } = await client
     .list(controllerRevisions, { namespace: kindsNamespace, labelSelector, signal })
     .catch((error: unknown) => (hasReason(error, "Forbidden") ? { items: [] } : Promise.reject(error)));
-  return readKindStatus(definition, client, signal, items);
+  if (!linked.some((each) => nests(each, definition))) return readKindStatus(definition, client, signal, items);
+  const around = surroundingsOf(await readLinked(linked, client, signal));
+  const own = around.kinds.flatMap((kind) =>
+    kind.definition === definition ? withLeftOut(kind, around).instances : [],
+  );
+  return readKindStatus(definition, client, signal, items, own);
 }
 
 export async function readKindStatus(
@@ -35,10 +43,12 @@ export async function readKindStatus(
   client: KubeClient,
   signal?: AbortSignal,
   revisions: readonly KubernetesObject[] = [],
+  instances: readonly RolloutInstance[] = [],
 ): Promise<KindStatus> {
   const stored = revisions
     .toSorted((a, b) => (numberAt(a, "revision") ?? 0) - (numberAt(b, "revision") ?? 0))
     .map(({ metadata }) => ({ name: metadata.name ?? "", created: metadata.creationTimestamp }));
+  if (instances.length > 0) return kindStatusOf(definition, instances, stored);
   // A refused definition may name a version that is not served.
   const { group, kind } = definition.spec;
   const served = (await client.kinds({ signal })).find((each) => each.group === group && each.kind === kind);

@@ -1,18 +1,24 @@
-/** Undoing and resuming the rollout of a kind that a user has named. */
+/** Undoing and resuming the rollout of a kind that a user has named, or its whole release. */
 import { SlipwayError } from "@slipway/objects";
-import { withdrawnOf } from "../definition/definition-status.ts";
+import { statusOf, withdrawnOf } from "../definition/definition-status.ts";
+import type { KindDefinition } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
+import { lastCompleted } from "../rollout-model/assignment.ts";
 import { rolloutInstanceOf } from "../rollout-model/instance.ts";
+import { nameOf } from "../rollout-model/links.ts";
+import { resumableRollout } from "../rollout-model/phase.ts";
 import { withdrawnAfterUndo } from "../rollout-model/return.ts";
 import type { WaitOptions } from "./await-controller.ts";
 import { resumeRollout, undoRollout } from "./change-rollout.ts";
 import { instanceKindOf } from "./definitions.ts";
-import { changeDefinition, findDefinition } from "./find-definition.ts";
-import { followReturn, revisionNameOf } from "./follow-return.ts";
+import { changeDefinition, findRelease, type Scope } from "./find-definition.ts";
+import { followAncestors, followReturn, revisionNameOf } from "./follow-return.ts";
 import { followRollout } from "./follow-rollout.ts";
 import { keyOf } from "./watch-until.ts";
 
 export interface RolloutChange {
+  /** Of the definition. */
+  readonly name: string;
   readonly kind: string;
   /** The revision that was withdrawn, or whose rollout goes on. */
   readonly revision: string;
@@ -20,53 +26,95 @@ export interface RolloutChange {
   follow(timeoutMs: number): Promise<string | undefined>;
 }
 
-/** Withdraws the latest revision of a kind, and the abandoned ones that instances still run. */
+type Undo = RolloutChange & { readonly restored: string; readonly wasWithdrawn: boolean };
+
+/** Withdraws the latest revisions, and the abandoned ones that instances still run. Outer kinds go first, because their new code may need that of the inner ones. */
 export async function undoKind(
   name: string,
+  scope: Scope,
   options: Omit<WaitOptions, "timeoutMs">,
-): Promise<RolloutChange & { readonly restored: string; readonly wasWithdrawn: boolean }> {
+): Promise<readonly Undo[]> {
+  const { definition, linked, release } = await findRelease(name, scope, options.client, options.signal);
+  const hasEarlier = (each: KindDefinition): boolean =>
+    lastCompleted(each, [...withdrawnOf(each), revisionNameOf(each)]) !== undefined;
+  const undone = release.some(hasEarlier) ? release.filter(hasEarlier) : [definition];
+  const changes: Undo[] = [];
+  for (const each of undone.toReversed()) changes.unshift(await undoOne(each, linked, options));
+  return changes;
+}
+
+async function undoOne(
+  definition: KindDefinition,
+  linked: readonly KindDefinition[],
+  options: Omit<WaitOptions, "timeoutMs">,
+): Promise<Undo> {
   const { client, signal } = options;
-  const definition = await findDefinition(name, client, signal);
   const { items } = await client.list(await instanceKindOf(definition, client, signal), { signal });
   const instances = items.map(rolloutInstanceOf);
-  const { withdrawn, restored, left } = await changeDefinition(name, client, signal, async (found) => ({
+  const { withdrawn, restored, left } = await changeDefinition(nameOf(definition), client, signal, async (found) => ({
     ...(await undoRollout(found, client, { signal, instances })),
     left: withdrawnAfterUndo(found, instances),
   }));
   const moved = items.filter((instance) => left.includes(revisionNameOf(instance)));
   return {
+    name: nameOf(definition),
     kind: definition.spec.kind,
     revision: withdrawn,
     restored,
     wasWithdrawn: withdrawnOf(definition).includes(withdrawn),
-    follow: (timeoutMs) =>
-      followReturn(definition, { stable: restored, withdrawn: left }, moved, { ...options, timeoutMs }),
+    follow: async (timeoutMs) =>
+      (await followReturn(definition, { stable: restored, withdrawn: left }, moved, { ...options, timeoutMs })) ??
+      followAncestors(definition, linked, moved, { ...options, timeoutMs }),
   };
 }
 
-/** Lets the rollout of a kind go on, without the instances in `skip`. */
+/** Lets the rollouts go on, without the instances in `skip`. Withdrawn revisions come back only if that of the named kind is one. */
 export async function resumeKind(
   name: string,
-  skip: readonly string[],
+  { skip = [], ...scope }: Scope & { readonly skip?: readonly string[] | undefined },
   options: Omit<WaitOptions, "timeoutMs">,
-): Promise<RolloutChange> {
+): Promise<readonly RolloutChange[]> {
   const { client, signal } = options;
-  const definition = await findDefinition(name, client, signal);
-  const { kind } = definition.spec;
-  if (skip.length > 0) {
-    const known = (await client.listMetadata(await instanceKindOf(definition, client, signal), { signal })).items.map(
-      keyOf,
+  const { definition, release } = await findRelease(name, scope, client, signal);
+  const isWithdrawn = (each: KindDefinition): boolean => withdrawnOf(each).includes(revisionNameOf(each));
+  const kinds = release.filter((each) => isWithdrawn(definition) || !isWithdrawn(each));
+  const skips = await assignSkips(skip, kinds, options);
+  const standing = kinds.filter((each) => resumableRollout(each, skips.get(each) ?? []) !== undefined);
+  // A kind that another's stop has halted goes on with that one.
+  const isLed = (each: KindDefinition): boolean =>
+    !skips.get(each)?.length &&
+    statusOf(each).rollout?.paused === undefined &&
+    standing.some((other) => nameOf(other) === statusOf(each).rollout?.waitsFor);
+  const resumed = standing.length === 0 ? [definition] : standing.filter((each) => !isLed(each));
+  for (const each of resumed)
+    await changeDefinition(nameOf(each), client, signal, (found) =>
+      resumeRollout(found, client, { skip: skips.get(each), signal }),
     );
-    const unknown = skip.find((key) => !known.includes(key));
-    if (unknown !== undefined) {
-      const fact = `there is no such ${kind}. The instances are: ${listSome(known, ", ", 5) || "none"}.`;
-      throw new SlipwayError(`--skip ${unknown}: ${fact}`, { code: "USAGE" });
-    }
+  return [...resumed, ...kinds.filter((each) => !resumed.includes(each))].map((each) => ({
+    name: nameOf(each),
+    kind: each.spec.kind,
+    revision: revisionNameOf(each),
+    follow: (timeoutMs) => followRollout(each, { ...options, timeoutMs, revision: revisionNameOf(each) }),
+  }));
+}
+
+/** By kind, the keys in `skip` that it has. Instances of one tree often share a name, and the outermost one is meant. */
+async function assignSkips(
+  skip: readonly string[],
+  kinds: readonly KindDefinition[],
+  { client, signal }: Pick<WaitOptions, "client" | "signal">,
+): Promise<ReadonlyMap<KindDefinition, readonly string[]>> {
+  const [skips, known] = [new Map<KindDefinition, readonly string[]>(), new Set<string>()];
+  for (const each of skip.length === 0 ? [] : kinds.toReversed()) {
+    const keys = (await client.listMetadata(await instanceKindOf(each, client, signal), { signal })).items.map(keyOf);
+    skips.set(
+      each,
+      skip.filter((key) => keys.includes(key) && !known.has(key)),
+    );
+    for (const key of keys) known.add(key);
   }
-  await changeDefinition(name, client, signal, (found) => resumeRollout(found, client, { skip, signal }));
-  return {
-    kind,
-    revision: revisionNameOf(definition),
-    follow: (timeoutMs) => followRollout(definition, { ...options, timeoutMs, revision: revisionNameOf(definition) }),
-  };
+  const unknown = skip.find((key) => !known.has(key));
+  if (unknown === undefined) return skips;
+  const fact = `there is no such ${kinds.map(({ spec }) => spec.kind).join(" or ")}. The instances are: ${listSome([...known], ", ", 5) || "none"}.`;
+  throw new SlipwayError(`--skip ${unknown}: ${fact}`, { code: "USAGE" });
 }

@@ -29,6 +29,22 @@ export interface RevisionChange extends JsonObject {
   readonly replicasPath?: string | undefined;
   /** A hash of the rest of the spec, which tells scaling from an edit. */
   readonly specHash?: string | undefined;
+  readonly tree?: TreeNote | undefined;
+}
+
+/** What an instance that nests others, or is nested, knows about its tree. An edit leaves it as it is. */
+export interface TreeNote extends JsonObject {
+  /** How the tree was when its turn began. It is `Broken` if a revision was to blame, and otherwise `Down`. */
+  readonly was?: "Ready" | "Down" | "Broken" | undefined;
+  /** The uid and the generation of the outermost ancestor at that time. */
+  readonly root?: string | undefined;
+  /** The state that the change had at first. */
+  readonly state?: RevisionChange["state"] | undefined;
+  /** With `Broken`: the stable revision, and since when the root had been down, in milliseconds since 1970. */
+  readonly stable?: string | undefined;
+  readonly downSinceMs?: number | undefined;
+  /** Whether the instance has come from a backup, and has not changed its revision since. */
+  readonly isRestored?: boolean | undefined;
 }
 
 /** Takes an edit into account before the controller has reported on it. An edit clears no instance that is down already. */
@@ -37,7 +53,8 @@ export function revisionChangeOf(instance: KubernetesObject): RevisionChange | u
   const isEdited = ready !== undefined && ready.observedGeneration !== instance.metadata.generation;
   const stored = objectAt(instance, "status", "revisionChange");
   const change = stored.state === undefined ? undefined : (stored as RevisionChange); // only the controller writes it
-  return isEdited && ready.status !== "False" && !isOnlyScaled(instance, change) ? { state: "Edited" } : change;
+  if (!isEdited || ready.status === "False" || isOnlyScaled(instance, change)) return change;
+  return change?.tree ? { state: "Edited", rollout: change.rollout, tree: change.tree } : { state: "Edited" };
 }
 
 export function specHashOf(instance: KubernetesObject, replicasPath: string): string {

@@ -36,11 +36,21 @@ export function assignmentOf(definition: KubernetesObject, stored: readonly stri
   return { latest, stable, withdrawn, rollout: isCurrent ? rollout : undefined, recorded };
 }
 
-/** The revision that an instance should run now. */
-export function revisionFor(instance: KubernetesObject, assignment: Assignment, stored: readonly string[]): string {
+/**
+ * The revision that an instance should run now.
+ *
+ * @param hasTreeMoved whether a new instance appears in a tree that has got the release, and may follow it
+ */
+export function revisionFor(
+  instance: KubernetesObject,
+  assignment: Assignment,
+  stored: readonly string[],
+  hasTreeMoved: () => boolean = () => false,
+): string {
   const key = formatKey(instance.metadata);
   const revision = textAt(instance, "status", "revision");
   const isRestored = revision === "" && restoredRecordOf(instance) !== undefined;
+  if (revision === "" && !isRestored && assignment.rollout !== undefined && hasTreeMoved()) return assignment.latest;
   return nextRevisionOf({ key, revision, isRestored }, assignment, stored);
 }
 

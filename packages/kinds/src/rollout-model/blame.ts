@@ -1,9 +1,10 @@
 /** Decides whether a revision is to blame for an instance that is not ready. */
 
-import { conditionOf, type JsonObject, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
+import { conditionOf, type JsonObject, jsonEquals, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 import { statusOf, withdrawnOf } from "../definition/definition-status.ts";
+import { controllerStatusFields } from "../definition/status-schema.ts";
 import { haveSameChildren } from "../record/child-fields.ts";
-import { type RevisionChange, specHashOf } from "../record/revision-change.ts";
+import { type RevisionChange, specHashOf, type TreeNote } from "../record/revision-change.ts";
 import { lastCompleted } from "./assignment.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "./instance.ts";
 
@@ -69,42 +70,85 @@ function hasUnprovenChange({ key, revision, change }: RolloutInstance, history: 
   return change === undefined ? !history.withdrawn?.includes(revision) : change.state === "Changed";
 }
 
-/** The `revisionChange` that belongs into `status`, which is about to replace the status of `instance`. */
+/**
+ * The `revisionChange` that belongs into `status`, which is about to replace the status of `instance`.
+ *
+ * @param treeOf says how the instance's tree stands, if it is in one
+ */
 export function revisionChangeAfter(
   instance: KubernetesObject,
   status: JsonObject,
   definition: KubernetesObject,
+  treeOf: () => TreeNote | undefined = () => undefined,
 ): RevisionChange | undefined {
-  const found = changeAfter(instance, status, definition);
+  const [before, history] = [rolloutInstanceOf(instance), historyOf(definition)];
+  const found =
+    before.revision === "" || before.revision === textAt(status, "revision")
+      ? changeWithoutMove(instance, status, history, treeOf)
+      : changeByMove(instance, status, definition, treeOf());
   const replicasPath = textAt(definition, "spec", "scale", "specReplicasPath");
   if (replicasPath === "" || found?.state === "Edited") return found;
-  // A restored instance gets the state that it counts with, because it needs a hash before it is scaled.
-  const countsAsChanged = hasUnprovenChange(rolloutInstanceOf(instance), historyOf(definition));
-  const change = found ?? (countsAsChanged ? ({ state: "Changed" } as const) : undefined);
+  // An instance needs a hash before it is scaled. So a restored one gets the state that it counts with, and so does a root.
+  const state = hasUnprovenChange(before, history)
+    ? "Changed"
+    : found === undefined && treeOf()
+      ? "Unchanged"
+      : undefined;
+  const change: RevisionChange | undefined = found ?? (state && { state });
   return change && { ...change, replicasPath, specHash: specHashOf(instance, replicasPath) };
 }
 
-function changeAfter(
+function changeWithoutMove(
+  instance: KubernetesObject,
+  status: JsonObject,
+  history: RevisionHistory,
+  treeOf: () => TreeNote | undefined,
+): RevisionChange | undefined {
+  const before = rolloutInstanceOf(instance);
+  const { revision, change } = before;
+  if (before.isRestoredChild && change === undefined) {
+    const isChanged = hasUnprovenChange({ ...before, revision: textAt(status, "revision") }, history);
+    return { state: isChanged ? "Changed" : "Unchanged", tree: { isRestored: true } };
+  }
+  if (revision === "" || change === undefined) return undefined;
+  // The edit of a root matters to what it nests, whichever revision the root runs.
+  const isStored = objectAt(instance, "status").revisionChange !== undefined;
+  if (!isStored && !isUnproven(revision, history) && treeOf() === undefined) return undefined;
+  if (change.state !== "Recovering" || !isReadyIn(instance, status)) return change;
+  const { stable: _, ...recovered } = change;
+  return { ...recovered, state: "Changed" };
+}
+
+function changeByMove(
   instance: KubernetesObject,
   status: JsonObject,
   definition: KubernetesObject,
-): RevisionChange | undefined {
+  tree: TreeNote | undefined,
+): RevisionChange {
   const [before, present, history] = [rolloutInstanceOf(instance), objectAt(instance, "status"), historyOf(definition)];
-  const isReady = conditionOf({ ...instance, status }, "Ready")?.status === "True";
-  if (before.revision === "") return undefined;
-  if (before.revision === textAt(status, "revision")) {
-    if (present.revisionChange === undefined && !isUnproven(before.revision, history)) return undefined;
-    if (before.change?.state !== "Recovering" || !isReady) return before.change;
-    const { stable: _, ...recovered } = before.change;
-    return { ...recovered, state: "Changed" };
-  }
+  const isReady = isReadyIn(instance, status);
   const rollout = statusOf(definition).rollout?.restartedAt;
   const origin = rollout === undefined ? {} : { rollout };
-  if (isBroken(before, history)) {
-    return isReady ? { state: "Changed", ...origin } : { state: "Recovering", stable: history.stable, ...origin };
-  }
-  if (!before.isReady) return { state: "WasNotReady" };
-  // A revision that keeps the changes of an abandoned one answers for them.
-  const isSame = isReady && haveSameChildren(present, status) && !hasUnprovenChange(before, history);
-  return isSame ? { state: "Unchanged" } : { state: "Changed", ...origin };
+  const withTree = (change: RevisionChange): RevisionChange =>
+    tree === undefined ? change : { ...change, ...origin, tree: { ...tree, state: change.state } };
+  if (isBroken(before, history) ? tree?.was !== "Ready" : tree?.was === "Broken" && !before.isReady)
+    return withTree(
+      isReady ? { state: "Changed", ...origin } : { state: "Recovering", stable: history.stable, ...origin },
+    );
+  if (!before.isReady && tree?.was !== "Ready") return withTree({ state: "WasNotReady" });
+  // A revision that keeps the changes of an abandoned one answers for them. A parent also feels the status of what it nests.
+  const isSame =
+    isReady &&
+    haveSameChildren(present, status) &&
+    !hasUnprovenChange(before, history) &&
+    (tree?.root === undefined || jsonEquals(authorsFieldsOf(present), authorsFieldsOf(status)));
+  return withTree(isSame ? { state: "Unchanged" } : { state: "Changed", ...origin });
+}
+
+function isReadyIn(instance: KubernetesObject, status: JsonObject): boolean {
+  return conditionOf({ ...instance, status }, "Ready")?.status === "True";
+}
+
+function authorsFieldsOf({ revisionChange: _, ...status }: JsonObject): JsonObject {
+  return Object.fromEntries(Object.entries(status).filter(([name]) => !Object.hasOwn(controllerStatusFields, name)));
 }

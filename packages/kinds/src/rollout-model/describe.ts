@@ -4,17 +4,11 @@ import { withdrawnAnnotation } from "../definition/definition-status.ts";
 import { listSome } from "../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../definition/outcome.ts";
 import { describeOutage, findDoubt, findOutage } from "./earlier-waves.ts";
-import { isHeldOrSkipped } from "./evidence.ts";
+import { countsOf, isHeldOrSkipped } from "./evidence.ts";
 import { isAtRest } from "./gate-status.ts";
 import type { RolloutInstance } from "./instance.ts";
-import { findLagging, type KindRollout, phaseOf, type RolloutPhase } from "./phase.ts";
+import { findLagging, type KindRollout, phaseOf, type RolloutPhase, targetOf } from "./phase.ts";
 import { planWaves } from "./waves.ts";
-
-export interface InstanceCounts {
-  readonly instances: number;
-  /** Those that run the latest revision. */
-  readonly updatedInstances: number;
-}
 
 interface RolloutDescription<Instance> {
   readonly phase: RolloutPhase;
@@ -43,10 +37,9 @@ export function describeRollout<Instance extends RolloutInstance>(
   const others = rollout.instances.filter((each) => !isMoving(each));
   const behind = others.filter((each) => each.revision !== revision);
   const lagging = phase.name === "withdrawn" ? [] : findLagging({ ...rollout, instances: others });
-  const updatedInstances = rollout.instances.filter((each) => each.revision === revision).length;
   return {
     phase,
-    outcome: outcomeOf(phase, rollout, { instances: rollout.instances.length, updatedInstances }),
+    outcome: outcomeOf(phase, rollout),
     waves,
     moved: waves > (rollout.status.gate ? 0 : 1) ? others.filter((each) => each.revision === revision) : [],
     moving: rollout.instances.filter(isMoving),
@@ -56,41 +49,28 @@ export function describeRollout<Instance extends RolloutInstance>(
   };
 }
 
-/** What the conditions of the definition say. */
-export function outcomeOf(phase: RolloutPhase, rollout: KindRollout, counts: InstanceCounts): ReconcileOutcome {
-  const { kind, settings, status } = rollout;
-  const { revision, waves = 0, wave = [] } = status;
+/**
+ * What the conditions of the definition say.
+ *
+ * @param lead the rollout of another kind that the release waits for
+ */
+export function outcomeOf(phase: RolloutPhase, rollout: KindRollout, lead?: KindRollout): ReconcileOutcome {
+  const { kind, status } = rollout;
+  const [{ revision }, counts] = [status, countsOf(rollout)];
   const progress = `${counts.updatedInstances} of ${counts.instances} instances run revision ${revision}`;
+  if (lead !== undefined)
+    return reconciling("RollingOut", `${progress}; its release is at ${lead.kind}: ${describeWait(lead)}`);
   switch (phase.name) {
     case "checking":
       return reconciling("RollingOut", `${progress}; checking the others`);
     case "wave": {
-      if (status.gate !== undefined) {
-        const message = `${progress}; ${status.gate.message}`;
-        return isAtRest(status.gate)
-          ? { state: "ready", reason: "Ready", message }
-          : reconciling("RollingOut", message);
-      }
-      const outage = status.down && (findOutage(rollout) ?? findDoubt(rollout));
-      if (outage)
-        return reconciling(
-          "RollingOut",
-          `${progress}; ${describeOutage(outage, "moved earlier and must recover first")}`,
-        );
-      const goal = status.readySince === undefined ? "" : ` to stay ready for ${settings.minReadySeconds} s`;
-      // Such an instance calls itself ready, so nothing else would explain the wait.
-      const failing = rollout.instances.find(
-        ({ key, trouble }) => trouble?.reason === "ConditionFailing" && wave.includes(key),
-      );
-      const cause = failing === undefined ? "" : `: ${failing.trouble?.message}`;
-      const stage = status.stage === undefined ? "" : `stage ${status.stage}, `;
-      return reconciling(
-        "RollingOut",
-        `${progress}; ${stage}wave ${waves}: waiting for ${listSome(wave, ", ", 3)}${goal}${cause}`,
-      );
+      const message = `${progress}; ${describeWait(rollout)}`;
+      return status.gate && isAtRest(status.gate)
+        ? { state: "ready", reason: "Ready", message }
+        : reconciling("RollingOut", message);
     }
     case "stopped": {
-      const remedy = `Apply corrected code, or run: slipway kinds undo ${kind}, or: slipway kinds resume ${kind} [--skip NAMESPACE/NAME]`;
+      const remedy = `Apply corrected code, or run: slipway kinds undo ${targetOf(rollout)}, or: slipway kinds resume ${targetOf(rollout)} [--skip NAMESPACE/NAME]`;
       return stalled(phase.reason, `${phase.message} (${progress}). ${remedy}`);
     }
     case "withdrawn":
@@ -98,6 +78,22 @@ export function outcomeOf(phase: RolloutPhase, rollout: KindRollout, counts: Ins
     case "complete":
       return { state: "ready", reason: "Ready", message: progress };
   }
+}
+
+function describeWait(rollout: KindRollout): string {
+  const { settings, status } = rollout;
+  const { waves = 0, wave = [] } = status;
+  if (status.gate !== undefined) return status.gate.message;
+  const outage = status.down && (findOutage(rollout) ?? findDoubt(rollout));
+  if (outage) return describeOutage(outage, "moved earlier and must recover first");
+  const goal = status.readySince === undefined ? "" : ` to stay ready for ${settings.minReadySeconds} s`;
+  // Such an instance calls itself ready, so nothing else would explain the wait.
+  const failing = rollout.instances.find(
+    ({ key, trouble }) => ["ConditionFailing", "AncestorDown"].includes(trouble?.reason ?? "") && wave.includes(key),
+  );
+  const cause = failing === undefined ? "" : `: ${failing.trouble?.message}`;
+  const stage = status.stage === undefined ? "" : `stage ${status.stage}, `;
+  return `${stage}wave ${waves}: waiting for ${listSome(wave, ", ", 3)}${goal}${cause}`;
 }
 
 /** @param latest the only revision that `resume` can roll out again */

@@ -3,14 +3,12 @@
 import { byCodeUnit, shorten } from "@slipway/objects";
 import { listSome } from "../definition/names.ts";
 import { isBroken, isRecovering } from "./blame.ts";
-import { type Calendar, idOf, openCalendar, stagesOf } from "./calendar.ts";
-import { type Evidence, hasMoved, isAffected, lacksProof } from "./evidence.ts";
+import { type Calendar, idOf, stageOf, stagesOf } from "./calendar.ts";
+import { countsOf, type Evidence, hasMoved, isAffected, lacksProof } from "./evidence.ts";
 import type { RolloutInstance } from "./instance.ts";
 
 interface MovedInstances extends Evidence {
   readonly calendar?: Calendar | undefined;
-  /** How many instances run the revision. @default it is counted in `instances` */
-  readonly updatedInstances?: number | undefined;
 }
 
 interface Outage {
@@ -28,13 +26,12 @@ const maxListed = 200;
 
 /** Returns `undefined` if no more instances are down than may be. None may be that an abandoned revision has broken. */
 export function findOutage(rollout: MovedInstances): Outage | undefined {
-  const { revision, excused = [], skipped = [] } = rollout.status;
+  const { excused = [], skipped = [] } = rollout.status;
   const ignored = new Set([...excused, ...skipped]);
   const down = findDown(rollout).filter(({ key }) => !ignored.has(key));
   if (down.length === 0) return undefined;
   down.sort((a, b) => sinceOf(a) - sinceOf(b) || byCodeUnit(a.key, b.key));
-  const moved = rollout.updatedInstances ?? rollout.instances.filter((each) => each.revision === revision).length;
-  const allowed = Math.floor(moved / movedPerDown);
+  const allowed = Math.floor(countsOf(rollout).updatedInstances / movedPerDown);
   const first = down.find((each, index) => index >= allowed || isRecovering(each, rollout));
   const instances = down.length > allowed ? down : down.filter((each) => isRecovering(each, rollout));
   return first && { instances, sinceMs: sinceOf(first) };
@@ -45,12 +42,12 @@ export function findOutage(rollout: MovedInstances): Outage | undefined {
  * could take two down. This takes all instances.
  */
 export function findDoubt(rollout: MovedInstances): Outage | undefined {
-  const { calendar: { stageOf } = openCalendar, status, settings } = rollout;
+  const { calendar, status, settings } = rollout;
   const isUnproved = (index: number): boolean => {
     const isPassed = status.passed?.includes(idOf(stagesOf(settings)[index] ?? {}));
     return lacksProof({
       ...rollout,
-      instances: rollout.instances.filter((each) => isPassed || stageOf(each.namespace) === index),
+      instances: rollout.instances.filter((each) => isPassed || stageOf(each, calendar) === index),
     });
   };
   const instances = rollout.instances
@@ -58,7 +55,7 @@ export function findDoubt(rollout: MovedInstances): Outage | undefined {
       (each) =>
         !each.isReady && each.change?.state === "Edited" && hasMoved(each, rollout) && isAffected(each, rollout),
     )
-    .filter(({ key, namespace }) => !status.excused?.includes(key) && isUnproved(stageOf(namespace)))
+    .filter((each) => !status.excused?.includes(each.key) && isUnproved(stageOf(each, calendar)))
     .sort((a, b) => sinceOf(a) - sinceOf(b) || byCodeUnit(a.key, b.key));
   return instances[0] && { instances, sinceMs: sinceOf(instances[0]) };
 }

@@ -9,17 +9,34 @@ export interface Evidence extends RevisionHistory {
   readonly settings: RolloutSettings;
   readonly status: RolloutStatus;
   readonly instances: readonly RolloutInstance[];
+  /** It is needed if `instances` has only some. */
+  readonly counts?: InstanceCounts | undefined;
   /** The instances whose children the revision is known to leave as they are. @default none */
   readonly unaffected?: ReadonlySet<string> | undefined;
   /** Whether `slipway dev` has published the revision on a save, so that it waits for nothing but its waves. @default false */
   readonly isSaved?: boolean | undefined;
 }
 
+export interface InstanceCounts {
+  readonly instances: number;
+  /** Those that run the latest revision. */
+  readonly updatedInstances: number;
+}
+
+export function countsOf({ counts, instances, status }: Evidence): InstanceCounts {
+  return (
+    counts ?? {
+      instances: instances.length,
+      updatedInstances: instances.filter((each) => each.revision === status.revision).length,
+    }
+  );
+}
+
 export function isHeldOrSkipped(
-  { key, namespace }: RolloutInstance,
+  { key, namespace, isHeld = false }: RolloutInstance,
   { settings: { hold }, status: { skipped } }: Pick<Evidence, "settings" | "status">,
 ): boolean {
-  return hold?.includes(namespace) === true || skipped?.includes(key) === true;
+  return isHeld || hold?.includes(namespace) === true || skipped?.includes(key) === true;
 }
 
 /** Whether the revision has changed the instance's children, or may do so. */
@@ -35,7 +52,9 @@ export function hasMoved(instance: RolloutInstance, rollout: Evidence): boolean 
 
 /** Whether the instance has taken the change, and is ready with it. */
 export function isProof(instance: RolloutInstance, rollout: Evidence): boolean {
-  return instance.isReady && hasMoved(instance, rollout) && isAffected(instance, rollout);
+  return (
+    instance.isReady && !instance.place?.cannotProve && hasMoved(instance, rollout) && isAffected(instance, rollout)
+  );
 }
 
 export function needsProof(rollout: Evidence): boolean {

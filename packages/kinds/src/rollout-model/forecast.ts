@@ -1,14 +1,18 @@
 /** Who goes when: for a plan, and for the status of each instance. */
 import { byCodeUnit } from "@slipway/objects";
-import { describeWindow, openCalendar, stagesOf, titleOf } from "./calendar.ts";
+import { listSome } from "../definition/names.ts";
+import { describeWindow, openCalendar, stageOf, titleOf } from "./calendar.ts";
+import { isAffected, isProof, needsProof } from "./evidence.ts";
 import type { RolloutInstance } from "./instance.ts";
-import { findLagging, type KindRollout } from "./phase.ts";
-import { awaitsWindow, isUrgent, lacksApproval, splitIntoStages } from "./schedule.ts";
+import { findLagging, isHurried, type KindRollout } from "./phase.ts";
+import { approverOf, awaitsWindow, isUrgent, lacksApproval, splitIntoStages } from "./schedule.ts";
 import { planWaves } from "./waves.ts";
 
 export interface PlannedStage {
   readonly title: string;
   readonly needsApproval: boolean;
+  /** What follows `slipway kinds approve` in the command that gives it. */
+  readonly approveWith?: string | undefined;
   readonly waitSeconds: number;
   /** Those whose windows are open now, in their order. */
   readonly instances: readonly string[];
@@ -18,7 +22,7 @@ export interface PlannedStage {
 
 /** Empty if neither stages nor windows have a say. */
 export function planStages(rollout: KindRollout, affected: ReadonlySet<string>): readonly PlannedStage[] {
-  const { status, settings, calendar = openCalendar } = rollout;
+  const { settings, calendar = openCalendar } = rollout;
   const hasStages = Boolean(settings.stages?.length);
   const inWaves = (some: readonly RolloutInstance[]): Pick<PlannedStage, "instances" | "waves"> => {
     const waves = [...planWaves(rollout, some, 0, affected)];
@@ -26,6 +30,7 @@ export function planStages(rollout: KindRollout, affected: ReadonlySet<string>):
   };
   const stages = splitIntoStages(rollout).map(({ settings: stage, index, lagging }): PlannedStage => {
     const ordinary = lagging.filter((each) => !isUrgent(each, rollout));
+    const waiting = ordinary.filter((each) => lacksApproval(each, rollout));
     const closed = new Map<string, readonly string[]>();
     for (const { key, namespace } of ordinary
       .filter((each) => awaitsWindow(each, rollout))
@@ -33,8 +38,9 @@ export function planStages(rollout: KindRollout, affected: ReadonlySet<string>):
       closed.set(namespace, [...(closed.get(namespace) ?? []), key]);
     return {
       title: hasStages ? titleOf(stage, index) : "all namespaces",
-      needsApproval: lacksApproval(stage, status),
-      waitSeconds: status.isHurried ? 0 : (stage.waitSeconds ?? 0),
+      needsApproval: waiting.length > 0,
+      ...(waiting.length > 0 && { approveWith: approverOf(rollout, waiting) }),
+      waitSeconds: isHurried(rollout) ? 0 : (stage.waitSeconds ?? 0),
       ...inWaves(ordinary.filter((each) => !awaitsWindow(each, rollout))),
       later: Array.from(closed, ([namespace, instances]) => ({
         instances,
@@ -54,20 +60,33 @@ export function planStages(rollout: KindRollout, affected: ReadonlySet<string>):
   return urgent.waves === 0 ? stages : [first, ...stages];
 }
 
+/** A warning for each stage that has instances but can prove nothing, so that a later one is the first to try the revision. */
+export function findUnprovable(rollout: KindRollout): readonly string[] {
+  if (!needsProof(rollout)) return [];
+  const stages = splitIntoStages(rollout);
+  const canProve = ({ members, lagging }: (typeof stages)[number]): boolean =>
+    members.some((each) => isProof(each, rollout)) || lagging.some((each) => each.isReady && isAffected(each, rollout));
+  return stages.flatMap((stage) => {
+    const keys = stage.members.flatMap(({ key, isDeleted }) => (isDeleted ? [] : key)).sort(byCodeUnit);
+    if (keys.length === 0 || canProve(stage) || !stages.slice(stage.index + 1).some(canProve)) return [];
+    const fact = `its instances are paused, held, not ready or left unchanged: ${listSome(keys, ", ", 3)}`;
+    return `Warning: ${titleOf(stage.settings, stage.index)} proves nothing, because ${fact}. A later stage is the first to try the revision.`;
+  });
+}
+
 /** By instance, a sentence about when its update is due. One that waits only for its wave has none. */
 export function dueTimes(rollout: KindRollout): ReadonlyMap<string, string> {
   const { status, calendar = openCalendar } = rollout;
   const due = new Map<string, string>();
   if (rollout.isWithdrawn || rollout.isSaved || status.stopped !== undefined) return due;
-  const stages = stagesOf(rollout.settings);
   for (const instance of findLagging(rollout).filter((each) => !isUrgent(each, rollout))) {
-    const index = calendar.stageOf(instance.namespace);
+    const index = stageOf(instance, calendar);
     const isLater = index >= (status.stage ?? (status.stages === undefined ? 1 : Infinity));
     const conditions = [
-      status.paused !== undefined && "once the paused rollout is resumed",
+      (status.paused !== undefined || status.gate?.reason === "Paused") && "once the paused rollout is resumed",
       isLater && `in stage ${index + 1}`,
       isLater && status.gate?.until !== undefined && `not before ${status.gate.until}`,
-      lacksApproval(stages[index] ?? {}, status) && "after an approval",
+      lacksApproval(instance, rollout) && "after an approval",
       awaitsWindow(instance, rollout) && `in ${describeWindow(instance.namespace, calendar)}`,
     ].filter(Boolean);
     if (conditions.length > 0) due.set(instance.key, `The update is due ${conditions.join(", ")}`);

@@ -33,32 +33,41 @@ export function describeStages(definition: KindDefinition): readonly StageStatus
     approved,
   } = statusOf(definition).rollout ?? {};
   const stages = stagesOf(definition.spec.rollout ?? {});
-  return counts.slice(0, stages.length).map(({ instances, updated }, index) => {
-    const [stage, number] = [stages[index] ?? {}, index + 1];
-    const state = number === current ? "current" : instances === 0 ? "empty" : number < current ? "done" : "next";
-    const holds = {
-      current: (stopped ?? gate)?.message ?? stateOf(definition).message,
-      next: stage.approval && !approved?.includes(idOf(stage)) ? "needs approval" : undefined,
-      done: updated < instances ? "the others follow in their maintenance windows" : undefined,
-      empty: undefined,
-    }[state];
-    return { number, title: titleOf(stage, index), instances, updated, state, holds };
-  });
+  return counts
+    .slice(0, counts[0]?.title ? undefined : stages.length)
+    .map(({ instances, updated, title, needsApproval }, index) => {
+      const [stage, number] = [stages[index] ?? {}, index + 1];
+      const state = number === current ? "current" : instances === 0 ? "empty" : number < current ? "done" : "next";
+      const holds = {
+        current: (stopped ?? gate)?.message ?? stateOf(definition).message,
+        next: (needsApproval ?? (stage.approval && !approved?.includes(idOf(stage)))) ? "needs approval" : undefined,
+        done: updated < instances ? "the others follow in their maintenance windows" : undefined,
+        empty: undefined,
+      }[state];
+      return { number, title: title ?? titleOf(stage, index), instances, updated, state, holds };
+    });
 }
 
-/** The stage that `approve` is about: the one that waits, or else the next that needs it. It may be approved already. */
-export function nextApproval(definition: KindDefinition): { readonly id: string; readonly title: string } | undefined {
-  const { revision, rollout } = statusOf(definition);
+/**
+ * The stage of `definition` that `approve` is about: the one that waits, or else the next that needs it. It may be approved already.
+ *
+ * @param subject the kind whose revision is to be approved, which `definition` may nest
+ */
+export function nextApproval(
+  definition: KindDefinition,
+  subject: KindDefinition = definition,
+): { readonly id: string; readonly title: string } | undefined {
+  const { revision, rollout } = statusOf(subject);
   const { gate, stages: counts = [], passed = [] } = rollout ?? {};
   const stages = stagesOf(definition.spec.rollout ?? {});
-  const index = stages.findIndex((stage, at) =>
-    gate?.reason === "Approval"
-      ? at + 1 === gate.stage
-      : stage.approval &&
-        lastCompleted(definition) !== revision &&
-        counts[at]?.instances !== 0 &&
-        !passed.includes(idOf(stage)),
-  );
+  const awaited = gate?.approvals?.find((each) => each.definition === definition.metadata.name);
+  const index = stages.findIndex((stage, at) => {
+    if (awaited !== undefined) return idOf(stage) === awaited.stage;
+    if (gate?.reason === "Approval" && gate.approvals === undefined)
+      return subject === definition && at + 1 === gate.stage;
+    const isEmpty = counts.length === stages.length && counts[at]?.instances === 0;
+    return stage.approval && lastCompleted(subject) !== revision && !isEmpty && !passed.includes(idOf(stage));
+  });
   const stage = stages[index];
   return stage && { id: idOf(stage), title: titleOf(stage, index) };
 }

@@ -7,9 +7,12 @@ import {
   textAt,
   textsAt,
 } from "@slipway/objects";
-import { formatKey } from "../definition/names.ts";
+import type { RolloutGate } from "../definition/definition-status.ts";
+import { formatKey, instanceLabel } from "../definition/names.ts";
 import { regressionOf } from "../record/failing-conditions.ts";
+import { restoredRecordOf } from "../record/instance-record.ts";
 import { type RevisionChange, revisionChangeOf } from "../record/revision-change.ts";
+import type { AwaitedApproval } from "./approvals.ts";
 
 /** On an instance: the controller leaves it and its children alone. */
 export const pausedAnnotation = "slipway/paused";
@@ -44,6 +47,28 @@ export interface RolloutInstance {
   readonly stall?: string | undefined;
   /** Why the instance is not ready, once the controller has said so about its present spec. */
   readonly trouble?: { readonly reason: string; readonly message: string; readonly isStalled: boolean } | undefined;
+  /** Since when `Ready` has been false without a break. */
+  readonly unreadySinceMs?: number | undefined;
+  /** The id of the instance that nests it, or has done so. */
+  readonly parentId?: string | undefined;
+  /** Whether it has such an id, and has come from a backup, so that a missing parent may be on its way. */
+  readonly isRestoredChild?: boolean | undefined;
+  /** Whether the kind of an ancestor holds its namespace. */
+  readonly isHeld?: boolean | undefined;
+  readonly place?: Place | undefined;
+}
+
+/** Where a release puts the tree of an instance. */
+export interface Place {
+  /** An index into the stages of the release. */
+  readonly stage: number;
+  /** Trees take their turns in this order. */
+  readonly rank: number;
+  readonly approvals: readonly AwaitedApproval[];
+  /** The other release that the tree waits for. */
+  readonly after?: RolloutGate | undefined;
+  /** Whether the tree is down, or has not got all of the release. */
+  readonly cannotProve?: boolean | undefined;
 }
 
 /** For a rollout, a ready instance is down if the revision has made a condition of a child fail. */
@@ -61,6 +86,11 @@ function asReported(instance: KubernetesObject): RolloutInstance {
   const { metadata } = instance;
   const stall = trueCondition(instance, "Stalled");
   const cause = stall ?? trueCondition(instance, "Reconciling");
+  const [ready, change, parentId] = [
+    conditionOf(instance, "Ready"),
+    revisionChangeOf(instance),
+    metadata.labels?.[instanceLabel],
+  ];
   return {
     key: formatKey(metadata),
     namespace: metadata.namespace ?? "",
@@ -72,7 +102,11 @@ function asReported(instance: KubernetesObject): RolloutInstance {
     isReady: trueCondition(instance, "Ready") !== undefined,
     readySinceMs: Date.parse(textAt(trueCondition(instance, "Ready"), "lastTransitionTime")) || undefined,
     downSinceMs: downSinceOf(instance),
-    change: revisionChangeOf(instance),
+    unreadySinceMs: ready?.status === "False" ? Date.parse(textAt(ready, "lastTransitionTime")) : undefined,
+    change,
+    parentId,
+    isRestoredChild:
+      parentId !== undefined && (change ? change.tree?.isRestored === true : restoredRecordOf(instance) !== undefined),
     stall: stall && `${stall.reason}: ${stall.message}`,
     trouble: cause && {
       reason: textAt(cause, "reason"),

@@ -53,6 +53,8 @@ export interface KindStatus {
   /** Present while a rollout with stages is under way. */
   readonly stages?: readonly StageStatus[] | undefined;
   readonly gate?: RolloutGate | undefined;
+  /** The revisions of other kinds that went out with the latest. */
+  readonly releasedWith?: readonly string[] | undefined;
   /** Present from `slipway kinds pause` until `resume`. */
   readonly isPaused?: boolean | undefined;
   /** The instances that stay on another revision than the latest, because they are held, skipped, paused or being deleted. */
@@ -82,6 +84,7 @@ export function kindStatusOf(
   const count = (matches: (each: RolloutInstance) => boolean): number => instances.filter(matches).length;
   const known = [...stored.map(({ name }) => name), ...completedRevisions, ...instances.map((each) => each.revision)];
   const names = [...new Set([...known, revision])].filter((name) => name !== "");
+  const releasedWith = rollout?.release?.revisions.filter((each) => each !== revision) ?? [];
   const isUnderWay = waves > 0 && rollout?.gate === undefined && (phase === "RollingOut" || phase === "Stopped");
   return {
     name: definition.metadata.name ?? "",
@@ -98,6 +101,7 @@ export function kindStatusOf(
     }),
     ...(stages.length > 0 && { stages }),
     ...(rollout?.gate && { gate: rollout.gate }),
+    ...(releasedWith.length > 0 && { releasedWith }),
     ...(rollout?.paused !== undefined && { isPaused: true }),
     leftOut: [...held, ...inactive].map(({ key }) => key),
     revisions: names.map((name) => ({

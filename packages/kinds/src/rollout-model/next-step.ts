@@ -2,6 +2,7 @@
 import type { RolloutStatus } from "../definition/definition-status.ts";
 import { progressDeadlineSecondsOf } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
+import { approvalsOfOthers } from "./approvals.ts";
 import { isUnproven } from "./blame.ts";
 import { describeOutage, findDoubt, findDown, findOutage, listDown } from "./earlier-waves.ts";
 import { findLost, findUnchanged, lacksProof } from "./evidence.ts";
@@ -18,7 +19,7 @@ import {
   waveOf,
   withoutProgress,
 } from "./phase.ts";
-import { nextTurn } from "./schedule.ts";
+import { type Decision, nextTurn } from "./schedule.ts";
 
 export type RolloutStep =
   /** Render these instances with the new code, and ask again with the status that {@link afterCheck} returns. */
@@ -26,11 +27,13 @@ export type RolloutStep =
   /** Store this status. Instances move only once it is stored. With `delayMs`, ask again then even if nothing changes. */
   | ({ readonly action: "store" } & Progress);
 
-interface Progress {
+export interface Progress {
   readonly status: RolloutStatus;
   readonly delayMs?: number | undefined;
   /** Whether the revision becomes the stable one, although instances still wait for their windows. */
   readonly isProved?: boolean | undefined;
+  /** Whether the rollout waits or stops for instances of earlier waves. */
+  readonly isOutage?: boolean | undefined;
 }
 
 /** In milliseconds since 1970. */
@@ -50,7 +53,7 @@ export function nextStep(
     case "checking":
       return { action: "check", keys: findLagging(rollout).map(({ key }) => key) };
     case "wave":
-      return { action: "store", ...advance(rollout, affected, clock) };
+      return { action: "store", ...(findDelay(rollout, clock) ?? takeTurn(rollout, affected, clock.nowMs)) };
     case "stopped": {
       const { stopped, down: _, ...rest } = rollout.status;
       if (!stopped?.lacksProof || lacksProof(rollout)) return { action: "store", status: rollout.status };
@@ -59,7 +62,12 @@ export function nextStep(
     case "withdrawn":
       return {
         action: "store",
-        status: withoutProgress({ ...rollout.status, paused: undefined, approved: undefined, isHurried: undefined }),
+        status: withoutProgress({
+          ...rollout.status,
+          paused: undefined,
+          approved: approvalsOfOthers(rollout.status),
+          isHurried: undefined,
+        }),
       };
     case "complete": {
       const last = takeTurn(rollout, affected, clock.nowMs);
@@ -71,12 +79,8 @@ export function nextStep(
   }
 }
 
-/** Stops the rollout, waits for its wave or for earlier ones, or begins the next wave. */
-function advance(
-  rollout: KindRollout,
-  affected: ReadonlySet<string> | undefined,
-  { nowMs, informedMs }: RolloutClock,
-): Progress {
+/** Stops the rollout, or has it wait for its wave or for earlier ones. Returns `undefined` if the next wave may begin. */
+export function findDelay(rollout: KindRollout, { nowMs, informedMs }: RolloutClock): Progress | undefined {
   const { readySince, down: _, gate: __, ...status } = rollout.status;
   const failed = findFailed(rollout);
   if (failed !== undefined) {
@@ -90,12 +94,13 @@ function advance(
     const down = listDown(outage.instances);
     const delayMs = Math.max(Math.min(outage.sinceMs, nowMs) + progressDeadlineSeconds * 1000, informedMs) - nowMs;
     // A stage is watched anew once it has recovered.
-    if (delayMs > 0) return { status: { ...status, down, watched: undefined }, delayMs };
+    if (delayMs > 0) return { status: { ...status, down, watched: undefined }, delayMs, isOutage: true };
     const message = describeOutage(
       outage,
       `moved earlier and did not recover within ${progressDeadlineSeconds} seconds`,
     );
-    return { status: { ...status, down, watched: undefined, stopped: { reason: "RolloutStopped", message } } };
+    const stopped = { reason: "RolloutStopped", message } as const;
+    return { status: { ...status, down, watched: undefined, stopped }, isOutage: true };
   }
   if (mustStayReady(rollout)) {
     // An instance may have been unready between two looks.
@@ -104,16 +109,18 @@ function advance(
     const delayMs = Math.max(sinceMs + (rollout.settings.minReadySeconds ?? 0) * 1000, informedMs) - nowMs;
     if (delayMs > 0) return { status: { ...status, readySince: new Date(sinceMs).toISOString() }, delayMs };
   }
-  if (awaitsFirstLook(rollout)) return { status: rollout.status, delayMs: Math.max(informedMs - nowMs, 1) };
-  return takeTurn(rollout, affected, nowMs);
+  return awaitsFirstLook(rollout) ? { status: rollout.status, delayMs: Math.max(informedMs - nowMs, 1) } : undefined;
 }
 
 /** How often a rollout looks at instances that are settling, in milliseconds. */
 const settlingLookMs = 2_000;
 
 function takeTurn(rollout: KindRollout, affected: ReadonlySet<string> | undefined, nowMs: number): Progress {
+  return afterTurn(rollout, nextTurn(rollout, affected, nowMs), nowMs);
+}
+
+export function afterTurn(rollout: KindRollout, { wave, gate, notes, isProved }: Decision, nowMs: number): Progress {
   const { readySince: _, down: __, gate: ___, ...kept } = rollout.status;
-  const { wave, gate, notes, isProved } = nextTurn(rollout, affected, nowMs);
   const [lost, unchanged] = [findLost(rollout), findUnchanged(rollout)].map((keys) =>
     keys.length > 0 ? keys : undefined,
   );

@@ -1,14 +1,9 @@
 /** The rollout of a kind's latest revision, and the phase that it is in. */
 
 import { conditionOf, type KubernetesObject } from "@slipway/objects";
-import {
-  type RolloutGate,
-  type RolloutStatus,
-  savedAnnotation,
-  statusOf,
-  withdrawnOf,
-} from "../definition/definition-status.ts";
+import { type RolloutStatus, savedAnnotation, statusOf, withdrawnOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
+import { approvalsOfOthers } from "./approvals.ts";
 import { lastCompleted } from "./assignment.ts";
 import { historyOf } from "./blame.ts";
 import type { Calendar } from "./calendar.ts";
@@ -21,22 +16,27 @@ export interface KindRollout<Instance extends RolloutInstance = RolloutInstance>
   readonly kind: string;
   readonly isWithdrawn: boolean;
   readonly instances: readonly Instance[];
-  /** How many instances run the revision. It is needed if `instances` has only some. */
-  readonly updatedInstances?: number | undefined;
   /** Whether a new leader has yet to look at the instances, whose statuses may be out of date. @default false */
   readonly isUninformed?: boolean | undefined;
   /** @default all namespaces are in the first stage, and have no windows */
   readonly calendar?: Calendar | undefined;
-  /** @default no related kind is rolling out */
-  readonly release?: ReleaseGates | undefined;
+  /** Whether `--now` covers the whole release. @default the status says whether it covers this revision */
+  readonly isHurried?: boolean | undefined;
 }
 
-/** Where a rollout has to wait for related kinds. */
-export interface ReleaseGates {
-  before(namespace: string): RolloutGate | undefined;
-  afterStage(index: number): RolloutGate | undefined;
-  afterWatch(index: number): RolloutGate | undefined;
-  beforeStable(): RolloutGate | undefined;
+/** How a command names the rollout: `Site`, or `Site --release`. */
+export function targetOf({
+  kind,
+  status,
+}: {
+  readonly kind: string;
+  readonly status: RolloutStatus | undefined;
+}): string {
+  return (status?.release?.revisions.length ?? 0) > 1 ? `${kind} --release` : kind;
+}
+
+export function isHurried({ isHurried, status }: KindRollout): boolean {
+  return isHurried ?? status.isHurried === true;
 }
 
 export type RolloutPhase =
@@ -80,11 +80,14 @@ export function rolloutOf<Instance extends RolloutInstance>(
 /** What the rollout of a new revision takes over from the one that it replaces. */
 function firstStatus(revision: string, replaced: RolloutStatus | undefined, stable: string | undefined): RolloutStatus {
   if (replaced === undefined) return { revision };
-  const { paused, down = [], wave = [] } = replaced;
+  const { paused, down = [], wave = [], release } = replaced;
+  const approved = approvalsOfOthers(replaced);
   const interrupted = replaced.revision === stable ? [...new Set([...down, ...wave])] : (replaced.interrupted ?? []);
   return {
     revision,
     ...(paused !== undefined && { paused }),
+    ...(approved && { approved }),
+    ...(release && replaced.revision !== stable && { release }),
     ...(revision === stable ? { isReturn: true } : interrupted.length > 0 && { interrupted }),
   };
 }
@@ -92,7 +95,7 @@ function firstStatus(revision: string, replaced: RolloutStatus | undefined, stab
 /** The rollout that `resume` lets go on: a withdrawn, stopped, paused or unproved one, or any in which instances are to be skipped. */
 export function resumableRollout(definition: KubernetesObject, skip: readonly string[]): RolloutStatus | undefined {
   const { revision = "", rollout } = statusOf(definition);
-  if (withdrawnOf(definition).includes(revision)) return { revision };
+  if (withdrawnOf(definition).includes(revision)) return { revision, approved: rollout && approvalsOfOthers(rollout) };
   if (rollout?.revision !== revision) return undefined;
   const { stopped, paused, gate, waitsFor } = rollout;
   const isStanding = (stopped ?? paused ?? (gate ? undefined : waitsFor)) !== undefined;
@@ -112,6 +115,7 @@ export function withoutProgress({
   paused,
   approved,
   isHurried,
+  release,
 }: RolloutStatus): RolloutStatus {
   return {
     revision,
@@ -120,6 +124,7 @@ export function withoutProgress({
     ...(paused !== undefined && { paused }),
     ...(approved !== undefined && { approved }),
     ...(isHurried && { isHurried }),
+    ...(release && { release }),
   };
 }
 
@@ -148,7 +153,10 @@ export function findLagging<Instance extends RolloutInstance>(
   return rollout.instances.filter((each) => isLagging(each, rollout));
 }
 
-function isLagging(instance: RolloutInstance, rollout: Pick<KindRollout, "settings" | "status" | "stable">): boolean {
+export function isLagging(
+  instance: RolloutInstance,
+  rollout: Pick<KindRollout, "settings" | "status" | "stable">,
+): boolean {
   const { status, stable } = rollout;
   return instance.isActive && (instance.revision || stable) !== status.revision && !isHeldOrSkipped(instance, rollout);
 }
@@ -197,7 +205,9 @@ export function waveOf({
   instances,
 }: KindRollout): readonly RolloutInstance[] {
   const keys = new Set(wave);
-  return instances.filter(({ key, namespace, isActive }) => isActive && keys.has(key) && !hold.includes(namespace));
+  return instances.filter(
+    ({ key, namespace, isActive, isHeld }) => isActive && !isHeld && keys.has(key) && !hold.includes(namespace),
+  );
 }
 
 /** Skipped instances return to the stable revision, so the new one may take that place only afterwards. */

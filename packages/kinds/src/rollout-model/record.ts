@@ -13,15 +13,19 @@ const maxKeyBytes = 128 * 1024;
 
 type Entry = Omit<RecordedInstances, "keys"> & { readonly key: string };
 
-/** The record of a definition as it is stored, with these instances. */
+/**
+ * The record of a definition as it is stored, with these instances.
+ *
+ * @param hold the namespaces that the kind holds, or a kind that nests it
+ */
 export function recordOf(
   definition: KindDefinition,
   instances: readonly Pick<RolloutInstance, "key" | "namespace" | "revision">[],
   stable: string,
   now: Date,
+  hold: readonly string[] = definition.spec.rollout?.hold ?? [],
 ): RolloutRecord {
   const { revision: latest = "", completedRevisions = [], rollout } = statusOf(definition);
-  const { hold = [] } = definition.spec.rollout ?? {};
   // A wave counts as moved from its start, which is what a restore makes of it. So the record changes once for each wave.
   const wave = new Set(rollout?.revision === latest ? rollout.wave : []);
   const running = instances

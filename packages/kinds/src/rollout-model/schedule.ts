@@ -4,7 +4,7 @@ import type { RolloutGate, RolloutStatus } from "../definition/definition-status
 import type { RolloutStage } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
 import { isBroken, isUnproven } from "./blame.ts";
-import { type Calendar, describeWindow, idOf, openCalendar, stagesOf, titleOf } from "./calendar.ts";
+import { type Calendar, describeWindow, idOf, openCalendar, stageOf, stagesOf, titleOf } from "./calendar.ts";
 import { listDown } from "./earlier-waves.ts";
 import {
   findEarlyCanary,
@@ -17,11 +17,11 @@ import {
   needsProof,
 } from "./evidence.ts";
 import type { RolloutInstance } from "./instance.ts";
-import { findLagging, type KindRollout } from "./phase.ts";
+import { findLagging, isHurried, type KindRollout, targetOf } from "./phase.ts";
 import { nextWave, type PlannedWave } from "./waves.ts";
 
 /** With neither a wave, a gate nor a stop, nobody is left to move. */
-export interface Turn {
+export interface Decision {
   readonly wave?: PlannedWave | undefined;
   readonly gate?: RolloutGate | undefined;
   /** What changes in the status. */
@@ -29,6 +29,13 @@ export interface Turn {
   /** Whether new instances may get the revision, although some still wait for their windows. */
   readonly isProved?: boolean | undefined;
 }
+
+export interface Turn extends Decision {
+  /** The index of the stage that it is about. It is {@link urgentStage} before all stages, and `Infinity` after them. */
+  readonly stage: number;
+}
+
+export const urgentStage = -1;
 
 interface Stage {
   readonly settings: RolloutStage;
@@ -43,67 +50,70 @@ export function isUrgent(instance: RolloutInstance, rollout: KindRollout): boole
 }
 
 /** A stalled instance does not wait, because the revision may be its fix. */
-export function awaitsWindow(
-  { namespace, stall }: RolloutInstance,
-  { status, calendar = openCalendar }: KindRollout,
-): boolean {
-  return status.isHurried !== true && stall === undefined && calendar.windowOf(namespace).state !== "open";
+export function awaitsWindow({ namespace, stall }: RolloutInstance, rollout: KindRollout): boolean {
+  const { calendar = openCalendar } = rollout;
+  return !isHurried(rollout) && stall === undefined && calendar.windowOf(namespace).state !== "open";
 }
 
-export function lacksApproval(stage: RolloutStage, { approved = [] }: RolloutStatus): boolean {
-  return stage.approval === true && !approved.includes(idOf(stage));
+export function lacksApproval(instance: RolloutInstance, { settings, status, calendar }: KindRollout): boolean {
+  if (instance.place !== undefined) return instance.place.approvals.length > 0;
+  const stage = stagesOf(settings)[stageOf(instance, calendar)] ?? {};
+  return stage.approval === true && !status.approved?.includes(idOf(stage));
+}
+
+export function pausedGate(rollout: KindRollout): RolloutGate {
+  return { reason: "Paused", message: `the rollout is paused. To go on: slipway kinds resume ${targetOf(rollout)}` };
 }
 
 export function splitIntoStages(rollout: KindRollout): readonly Stage[] {
-  const { calendar = openCalendar, instances } = rollout;
+  const { calendar, instances } = rollout;
   return stagesOf(rollout.settings).map((settings, index, all) => {
-    const members =
-      all.length === 1 ? instances : instances.filter((each) => calendar.stageOf(each.namespace) === index);
+    const members = all.length === 1 ? instances : instances.filter((each) => stageOf(each, calendar) === index);
     return { settings, index, members, lagging: findLagging({ ...rollout, instances: members }) };
   });
 }
 
 /** @param rollout with all of its instances */
 export function nextTurn(rollout: KindRollout, affected: ReadonlySet<string> | undefined, nowMs: number): Turn {
-  const { kind, status, instances } = rollout;
+  const { status, instances } = rollout;
   const lagging = findLagging(rollout);
   const urgent = rollout.isSaved ? lagging : lagging.filter((each) => isUrgent(each, rollout));
-  if (rollout.isSaved || (urgent.length > 0 && status.paused !== status.revision))
-    return { wave: nextWave(rollout, instances, urgent, affected) };
-  if (status.paused !== undefined && lagging.length > 0)
-    return { gate: { reason: "Paused", message: `the rollout is paused. To go on: slipway kinds resume ${kind}` } };
-  if (lagging.length === 0 && rollout.stable === status.revision) return {};
+  if (urgent.length > 0 && (rollout.isSaved || status.paused !== status.revision))
+    return { wave: nextWave(rollout, instances, urgent, affected), stage: urgentStage };
+  if (status.paused !== undefined && lagging.length > 0) return { gate: pausedGate(rollout), stage: urgentStage };
+  if (lagging.length === 0 && (rollout.isSaved || rollout.stable === status.revision)) return { stage: Infinity };
 
   const stages = splitIntoStages(rollout);
-  const counts = stages.map(({ members, lagging }) => {
+  const counts = stages.map(({ members, lagging, settings, index }) => {
     const updated = members.filter((each) => each.revision === status.revision).length;
-    return { instances: updated + lagging.length, updated };
+    const shared = instances[0]?.place && {
+      title: titleOf(settings, index),
+      needsApproval: lagging.some((each) => lacksApproval(each, rollout)),
+    };
+    return { instances: updated + lagging.length, updated, ...shared };
   });
   const passed = new Set(status.passed);
-  const withProgress = (turn: Turn, stage?: number): Turn =>
-    rollout.settings.stages?.length
-      ? {
-          ...turn,
-          gate: turn.gate && { ...turn.gate, stage },
-          notes: { stage, stages: counts, passed: [...passed], ...turn.notes },
-        }
-      : { ...turn, notes: { stage: undefined, stages: undefined, ...turn.notes } };
+  const withProgress = (turn: Decision, index = Infinity): Turn => {
+    const stage = index < Infinity ? index + 1 : undefined;
+    if (!rollout.settings.stages?.length)
+      return { ...turn, stage: index, notes: { stage: undefined, stages: undefined, ...turn.notes } };
+    const notes = { stage, stages: counts, passed: [...passed], ...turn.notes };
+    return { ...turn, stage: index, gate: turn.gate && { ...turn.gate, stage }, notes };
+  };
   for (const stage of stages) {
     const isPassed = passed.has(idOf(stage.settings)) || rollout.stable === status.revision;
     const turn =
       moveStage(rollout, stage, affected, nowMs) ?? (isPassed ? undefined : leaveStage(rollout, stage, nowMs));
-    if (turn !== undefined) return withProgress(turn, stage.index + 1);
-    const watch = isPassed || status.isHurried ? undefined : rollout.release?.afterWatch(stage.index);
-    if (watch !== undefined) return withProgress({ gate: watch }, stage.index + 1);
+    if (turn !== undefined) return withProgress(turn, stage.index);
     if (counts[stage.index]?.instances) passed.add(idOf(stage.settings));
   }
   // The only proof may come from a stage that was passed without one.
   const proofs = instances.filter((each) => isProof(each, rollout));
   const unproved = proofs.length === 0 ? demandProof(rollout, lagging) : awaitSteady(rollout, proofs, nowMs);
   if (unproved !== undefined) return withProgress(unproved);
-  const inner = rollout.stable === status.revision ? undefined : rollout.release?.beforeStable();
-  const gate = gateOfWaiting(rollout, lagging) ?? inner;
-  return gate === undefined ? {} : withProgress({ gate, isProved: inner === undefined });
+  const gate = gateOfWaiting(rollout, lagging);
+  if (gate !== undefined) return withProgress({ gate, isProved: true });
+  return instances[0]?.place ? withProgress({}) : { stage: Infinity };
 }
 
 /** Returns `undefined` if nobody in the stage can move now, nor after an approval. */
@@ -112,21 +122,13 @@ function moveStage(
   stage: Stage,
   affected: ReadonlySet<string> | undefined,
   nowMs: number,
-): Turn | undefined {
-  const { kind, status, release } = rollout;
-  const { settings, index, members, lagging } = stage;
-  if (lagging.length === 0) return undefined;
-  if (lacksApproval(settings, status)) {
-    const command = `slipway kinds approve ${kind} --revision ${status.revision}`;
-    return {
-      gate: {
-        reason: "Approval",
-        message: `${titleOf(settings, index)} waits for approval: ${listKeys(lagging)}. To go on: ${command}`,
-      },
-    };
-  }
-  const due = lagging.filter((each) => !awaitsWindow(each, rollout) && release?.before(each.namespace) === undefined);
-  const canary = due.length === 0 ? undefined : findEarlyCanary(rollout);
+): Decision | undefined {
+  const { status } = rollout;
+  const { members, lagging } = stage;
+  const approved = lagging.filter((each) => !lacksApproval(each, rollout));
+  const due = approved.filter((each) => !awaitsWindow(each, rollout) && each.place?.after === undefined);
+  if (due.length === 0) return approved.length < lagging.length ? { gate: approvalGate(rollout, stage) } : undefined;
+  const canary = findEarlyCanary(rollout);
   const wait = canary && (canary.isReady ? awaitSteady(rollout, [canary], nowMs) : awaitProof(rollout, [canary]));
   if (wait !== undefined) {
     const stalled = due.filter(({ stall }) => stall !== undefined); // the revision may be their fix
@@ -143,10 +145,26 @@ function moveStage(
     const first = isFirstTry && settled.find((each) => wave?.keys.includes(each.key) && isAffected(each, rollout));
     return first ? { wave, notes: { tried: { key: first.key, wasSettling: isSettling(first, nowMs) } } } : { wave };
   }
-  if (due.length === 0) return undefined;
   return {
     gate: { reason: "Settling", message: `waiting for ${listKeys(due)} to be ready before the revision is tried` },
   };
+}
+
+function approvalGate(rollout: KindRollout, { settings, index, lagging }: Stage): RolloutGate {
+  const waiting = lagging.filter((each) => lacksApproval(each, rollout));
+  const awaited = waiting.flatMap(({ place }) => place?.approvals ?? []);
+  const approvals = [...new Map(awaited.map((each) => [`${each.definition} ${each.stage}`, { ...each }])).values()];
+  const command = `slipway kinds approve ${approverOf(rollout, waiting)} --revision ${rollout.status.revision}`;
+  const message = `${titleOf(settings, index)} waits for approval: ${listKeys(waiting)}. To go on: ${command}`;
+  return { reason: "Approval", message, ...(approvals.length > 0 && { approvals }) };
+}
+
+/** How `slipway kinds approve` names the approvals that these instances lack. Without `--release`, it takes the kind that declares the stage. */
+export function approverOf(rollout: KindRollout, waiting: readonly RolloutInstance[]): string {
+  const [declaring = rollout.kind, ...others] = new Set(
+    waiting.flatMap(({ place }) => place?.approvals.map(({ kind }) => kind) ?? []),
+  );
+  return targetOf(rollout) !== rollout.kind || others.length > 0 ? `${rollout.kind} --release` : declaring;
 }
 
 /** What keeps the rollout from going on to the next stage, or from ending after the last. */
@@ -154,19 +172,19 @@ function leaveStage(
   rollout: KindRollout,
   { settings, index, members, lagging }: Stage,
   nowMs: number,
-): Turn | undefined {
+): Decision | undefined {
   const { status } = rollout;
   const proofs = members.filter((each) => isProof(each, rollout));
-  const isClosed = (each: RolloutInstance): boolean =>
-    awaitsWindow(each, rollout) || rollout.release?.before(each.namespace)?.reason === "Window";
-  const needed = lagging.filter((each) => !isClosed(each) || (proofs.length === 0 && isAffected(each, rollout)));
-  const gate = gateOfWaiting(rollout, needed) ?? rollout.release?.afterStage(index);
+  const needed = lagging.filter(
+    (each) => !awaitsWindow(each, rollout) || (proofs.length === 0 && isAffected(each, rollout)),
+  );
+  const gate = gateOfWaiting(rollout, needed);
   if (gate !== undefined) return { gate };
   if (proofs.length === 0) return undefined;
   const fresh = awaitSteady(rollout, proofs, nowMs);
   if (fresh !== undefined) return fresh;
 
-  if (!settings.waitSeconds || status.isHurried) return undefined;
+  if (!settings.waitSeconds || isHurried(rollout)) return undefined;
   const watched =
     status.watched?.stage === idOf(settings)
       ? status.watched
@@ -179,7 +197,7 @@ function leaveStage(
 }
 
 /** An instance that has become ready outside a watched wave has to stay so too. */
-function awaitSteady(rollout: KindRollout, proofs: readonly RolloutInstance[], nowMs: number): Turn | undefined {
+function awaitSteady(rollout: KindRollout, proofs: readonly RolloutInstance[], nowMs: number): Decision | undefined {
   const { minReadySeconds = 0 } = rollout.settings;
   const isFresh = ({ readySinceMs = 0 }: RolloutInstance): boolean => readySinceMs + minReadySeconds * 1000 > nowMs;
   if (minReadySeconds === 0 || !needsProof(rollout) || !proofs.every(isFresh)) return undefined;
@@ -188,14 +206,14 @@ function awaitSteady(rollout: KindRollout, proofs: readonly RolloutInstance[], n
   };
 }
 
-/** The gate of instances that wait for another kind or for their windows. */
+/** The gate of instances that wait for another release or for their windows. */
 function gateOfWaiting(rollout: KindRollout, waiting: readonly RolloutInstance[]): RolloutGate | undefined {
-  const { release, calendar = openCalendar } = rollout;
+  const { calendar = openCalendar } = rollout;
   const sorted = waiting.toSorted(
     (a, b) => opensAtMs(a, calendar) - opensAtMs(b, calendar) || byCodeUnit(a.key, b.key),
   );
   const open = sorted.find((each) => !awaitsWindow(each, rollout));
-  if (open !== undefined) return release?.before(open.namespace);
+  if (open !== undefined) return open.place?.after;
   if (sorted.length === 0) return undefined;
   const untilMs = sorted.map((each) => opensAtMs(each, calendar)).find((each) => each > 0);
   const windows = [...new Set(sorted.map(({ namespace }) => namespace))].flatMap(
@@ -209,10 +227,8 @@ function gateOfWaiting(rollout: KindRollout, waiting: readonly RolloutInstance[]
 }
 
 function adviseHaste(rollout: KindRollout): string {
-  const approves = splitIntoStages(rollout).some(
-    ({ settings, lagging }) => lagging.length > 0 && lacksApproval(settings, rollout.status),
-  );
-  return `To go on at once${approves ? ", which also counts as an approval" : ""}: slipway kinds approve ${rollout.kind} --now`;
+  const approves = findLagging(rollout).some((each) => lacksApproval(each, rollout));
+  return `To go on at once${approves ? ", which also counts as an approval" : ""}: slipway kinds approve ${targetOf(rollout)} --now`;
 }
 
 /** 0 for a window that cannot be read, so that it is named first. */
@@ -224,7 +240,7 @@ function opensAtMs({ namespace }: RolloutInstance, calendar: Calendar): number {
 const noProof = "no instance has proved the revision, so it does not become stable";
 
 /** Keeps a revision that nobody has proved from becoming stable. `resume` waives that by excusing instances. */
-function demandProof(rollout: KindRollout, lagging: readonly RolloutInstance[]): Turn | undefined {
+function demandProof(rollout: KindRollout, lagging: readonly RolloutInstance[]): Decision | undefined {
   const { excused = [], tried } = rollout.status;
   if (excused.length > 0 || !lacksProof(rollout)) return undefined;
   const awaited = gateOfWaiting(
@@ -250,8 +266,8 @@ function demandProof(rollout: KindRollout, lagging: readonly RolloutInstance[]):
 
 type Named = Pick<RolloutInstance, "key">;
 
-function awaitProof(rollout: KindRollout, owed: readonly Named[], why = "Held, paused or not ready"): Turn {
-  const message = `${noProof}. ${why}: ${listKeys(owed)}. To do without proof: slipway kinds resume ${rollout.kind}`;
+function awaitProof(rollout: KindRollout, owed: readonly Named[], why = "Held, paused or not ready"): Decision {
+  const message = `${noProof}. ${why}: ${listKeys(owed)}. To do without proof: slipway kinds resume ${targetOf(rollout)}`;
   return { gate: { reason: "Proof", message }, notes: { down: listDown(owed) } };
 }
 

@@ -1,16 +1,21 @@
 /** Which instances move in which wave. */
 import { byCodeUnit } from "@slipway/objects";
+import type { RolloutSettings } from "../definition/kind-definition.ts";
 import { isBroken } from "./blame.ts";
 import { hasMoved, isAffected, isProof } from "./evidence.ts";
 import type { RolloutInstance } from "./instance.ts";
 import type { KindRollout } from "./phase.ts";
 
-const defaultMaxWave = 50;
+export function maxWaveOf({ maxWave = 50 }: RolloutSettings): number {
+  return maxWave;
+}
 
 export interface PlannedWave {
   readonly keys: readonly string[];
   /** Whether the rollout waits until its instances are ready. */
   readonly isWatched: boolean;
+  /** All instances from which the wave was chosen. */
+  readonly due?: readonly string[] | undefined;
 }
 
 /**
@@ -26,16 +31,20 @@ export function* planWaves(
   passed: number,
   affected: ReadonlySet<string> = new Set(),
 ): Generator<PlannedWave, undefined> {
-  const { maxWave = defaultMaxWave } = rollout.settings;
+  const maxWave = maxWaveOf(rollout.settings);
   const groupOf = (each: RolloutInstance) => (each.isReady ? "ready" : isBroken(each, rollout) ? "broken" : "unready");
   let size = passed;
   for (const group of ["broken", "ready", "unready"] as const) {
     const isWatched = group !== "unready";
-    const keys = lagging.flatMap((each) => (groupOf(each) === group ? [each.key] : [])).sort(byCodeUnit);
-    const left = [...keys.filter((key) => affected.has(key)), ...keys.filter((key) => !affected.has(key))];
+    const rankOf = ({ place, key }: RolloutInstance): number => place?.rank ?? Number(!affected.has(key));
+    const due = lagging
+      .filter((each) => groupOf(each) === group)
+      .sort((a, b) => rankOf(a) - rankOf(b) || byCodeUnit(a.key, b.key))
+      .map(({ key }) => key);
+    const left = [...due];
     while (left.length > 0) {
       size = Math.max(Math.min(2 * size, maxWave, left.length), 1);
-      yield { keys: left.splice(0, size), isWatched };
+      yield { keys: left.splice(0, size), isWatched, due };
     }
   }
 }

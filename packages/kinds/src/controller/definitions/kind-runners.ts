@@ -11,9 +11,9 @@ import { RecentLists } from "../instances/cache/recent-lists.ts";
 import { servedAmong } from "../instances/cache/resources.ts";
 import { type KindState, type RunningKind, watchedBy } from "../instances/cache/running-kind.ts";
 import { InstanceController } from "../instances/instance-controller.ts";
+import { KindRollouts } from "../rollouts/kind-rollouts.ts";
 import { RecordCache } from "../rollouts/record-cache.ts";
 import { loadRevisions } from "../rollouts/revisions.ts";
-import { RolloutRunner } from "../rollouts/rollout-runner.ts";
 import type { Transition } from "../transition.ts";
 import { GrantKeeper } from "./grant-keeper.ts";
 import { type InstanceProblems, problemsOf } from "./instance-problems.ts";
@@ -49,25 +49,30 @@ export interface KindStatistics {
 
 export interface KindRunner {
   readonly controller: InstanceController;
-  readonly rollouts: RolloutRunner;
+  readonly rollouts: KindRollouts;
   readonly records: RecordCache;
   /** The result of {@link watchedBy} when it was started. */
   readonly watched: string;
+}
+
+interface InstanceListener {
+  /** Called with the key of an instance that has changed, and without one when the state of a watch has. */
+  onChange(name: string, key?: string): void;
+  onChildrenSeen(name: string, key: string): void;
 }
 
 export class KindRunners implements AsyncDisposable {
   readonly grants: GrantKeeper;
   readonly #options: KindsControllerOptions;
   readonly #cluster: CachedClient;
-  readonly #onChange: (name: string, key?: string) => void;
+  readonly #listener: InstanceListener;
   readonly #shared = { readBudget: new ReadBudget(), recentLists: new RecentLists() };
   readonly #running = new Map<string, KindRunner>();
 
-  /** @param onChange called with the key of an instance that has changed, and without one when the state of a watch has */
-  constructor(options: KindsControllerOptions, cluster: CachedClient, onChange: (name: string, key?: string) => void) {
+  constructor(options: KindsControllerOptions, cluster: CachedClient, listener: InstanceListener) {
     this.#options = options;
     this.#cluster = cluster;
-    this.#onChange = onChange;
+    this.#listener = listener;
     this.grants = new GrantKeeper(cluster, (name) => this.get(name)?.controller);
   }
 
@@ -154,10 +159,11 @@ export class KindRunners implements AsyncDisposable {
       onDataDeleted: this.#options.onDataDeleted,
       onTransition,
       onError,
-      onChange: (key) => this.#onChange(name, key),
+      onChange: (key) => this.#listener.onChange(name, key),
+      onChildrenSeen: (key) => this.#listener.onChildrenSeen(name, key),
     });
     const records = new RecordCache(controller.kind.instances);
-    const runner = { controller, rollouts: new RolloutRunner(controller), records, watched: watchedBy(state) };
+    const runner = { controller, rollouts: new KindRollouts(controller), records, watched: watchedBy(state) };
     this.#running.set(name, runner);
     return runner;
   }

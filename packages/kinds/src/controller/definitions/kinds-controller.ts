@@ -1,61 +1,45 @@
-import { CachedClient, isLostRace, WorkQueue } from "@slipway/controller";
+import { CachedClient, isLostRace } from "@slipway/controller";
 import { controllerRevisions, customResourceDefinitions } from "@slipway/controller/kinds";
-import { conditionOf, type GroupVersionKind, type KubernetesObject, type ObjectSelection } from "@slipway/objects";
+import { conditionOf, type GroupVersionKind, type ObjectSelection } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
-import { statusOf } from "../../definition/definition-status.ts";
+import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import { crdLabel } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
 import { controllerManager } from "../../definition/names.ts";
-import type { ReconcileOutcome } from "../../definition/outcome.ts";
+import { reconciling } from "../../definition/outcome.ts";
+import { nameOf, nestedKinds } from "../../rollout-model/links.ts";
 import { NamespaceCache } from "../rollouts/namespace-cache.ts";
-import { forgetRevisions, loadRevisions, revisionOf, storedRevisions } from "../rollouts/revisions.ts";
-import type { Surroundings } from "../rollouts/surroundings.ts";
+import { type Participant, ReleaseRunner, type StepResult } from "../rollouts/release-runner.ts";
+import { forgetRevisions, loadRevisions } from "../rollouts/revisions.ts";
 import { findTransition } from "../transition.ts";
-import { acceptDefinition } from "./accept-definition.ts";
-import { dropFormerFields } from "./change-of-publisher.ts";
-import { protectDefinition, releaseDefinition, withDeletion } from "./delete-definition.ts";
-import {
-  type KindRunner,
-  KindRunners,
-  type KindStatistics,
-  type KindsControllerOptions,
-  needsDiscovery,
-} from "./kind-runners.ts";
+import { type Admission, admitDefinition } from "./admit-definition.ts";
+import { withDeletion } from "./delete-definition.ts";
+import { type KindRunner, KindRunners, type KindStatistics, type KindsControllerOptions } from "./kind-runners.ts";
+import { LinkedQueue } from "./linked-queue.ts";
 import {
   changesOnlyCounts,
-  type DefinitionOutcome,
   type DefinitionReport,
   describeWatches,
   isReported,
   reportDefinition,
 } from "./report-definition.ts";
-import { recoverDefinition, saveRolloutRecord } from "./restore-definition.ts";
+import { saveRolloutRecord } from "./restore-definition.ts";
 import { RetainedRights } from "./retain-rights.ts";
 import { RightsKeeper } from "./rights-keeper.ts";
 
-/** What a pass knows once it has tried to accept a definition, or to let a deleted one go. */
-interface Admission {
-  readonly stored: KindDefinition;
-  /** The stored definition, with `latest` in its status. */
-  readonly accepted: KindDefinition;
-  /** The latest accepted revision; `""` if there is none. */
-  readonly latest: string;
-  /** What keeps the definition from being accepted. Its instances run on meanwhile. */
-  readonly blocker: DefinitionOutcome | undefined;
-  /** What keeps a deleted definition in the cluster. */
-  readonly deletion: ReconcileOutcome | undefined;
-}
-
 /** In milliseconds. */
-const intervals = { counts: 1_000, unserved: 5_000, refused: 15_000, wave: 60_000 } as const;
+const intervals = { counts: 1_000, wave: 60_000 } as const;
 
 /** Runs every KindDefinition of a cluster until it is disposed. Only one may run at a time: see `runAsLeader`. */
 export class KindsController implements AsyncDisposable {
   readonly #scope = abortScope(undefined);
   readonly #cluster: CachedClient;
-  readonly #queue: WorkQueue;
+  readonly #queue: LinkedQueue;
   readonly #runners: KindRunners;
-  readonly #around: Surroundings;
+  readonly #namespaces: NamespaceCache;
+  readonly #releases: ReleaseRunner;
+  /** They spare the linked definitions another admission when only one has changed. */
+  readonly #admissions = new Map<string, Admission>();
   readonly #rights: RetainedRights;
   readonly #rightsKeeper: RightsKeeper;
   readonly #onTransition: KindsControllerOptions["onTransition"];
@@ -78,26 +62,30 @@ export class KindsController implements AsyncDisposable {
       options.onError?.(name);
       host.logError(`KindDefinition ${name}`, error);
     };
-    this.#queue = new WorkQueue({ host, workers: 16, work: (name) => this.#reconcile(name), onError });
-    this.#around = {
-      namespaces: new NamespaceCache(this.#cluster),
-      definitions: () => this.#definitions(),
-      running: ({ metadata }) => {
-        const runner = this.#runners.get(metadata.name ?? "");
-        return runner && { kind: runner.controller.kind, unaffected: runner.rollouts.unaffected };
-      },
-    };
-    this.#around.namespaces.store.onChange(() =>
-      this.#queueWhere((each) => statusOf(each).rollout?.gate !== undefined),
-    );
-    this.#around.namespaces.store.onStateChange(() => this.#queueWhere(() => true));
+    const definitions = (): readonly KindDefinition[] => this.#definitions();
+    this.#queue = new LinkedQueue({
+      host,
+      definitions,
+      work: (names, queued) => this.#reconcile(names, queued),
+      onError,
+    });
+    this.#namespaces = new NamespaceCache(this.#cluster);
+    this.#releases = new ReleaseRunner(this.#namespaces, signal, (name) => this.#queue.add(name));
+    this.#namespaces.store.onChange(() => this.#queueWhere((each) => statusOf(each).rollout?.gate !== undefined));
+    this.#namespaces.store.onStateChange(() => this.#queueWhere(() => true));
     const stores = [kindDefinitionKind, customResourceDefinitions, controllerRevisions].map((kind) => {
       const store = this.#cluster.objects(kind);
-      store.onChange(({ metadata }) => this.#queue.add(metadata.ownerReferences?.[0]?.name ?? metadata.name ?? ""));
+      store.onChange(({ metadata: { name = "", ownerReferences } }) =>
+        kind === kindDefinitionKind
+          ? this.#queue.noteDefinition(name, this.#find(name))
+          : this.#queue.add(ownerReferences?.[0]?.name ?? name),
+      );
       return store;
     });
-    this.#runners = new KindRunners(options, this.#cluster, (name, key) => this.#noteChange(name, key));
-    stores[0]?.onChange(({ metadata }) => this.#noteDefinition(metadata.name ?? ""));
+    this.#runners = new KindRunners(options, this.#cluster, {
+      onChange: (name, key) => this.#noteChange(name, key),
+      onChildrenSeen: (name, key) => this.#mayAdvance(name, key) && this.#queue.add(name),
+    });
     this.synced = Promise.all(stores.map(({ whenComplete }) => whenComplete)).then(() => {
       if (signal.aborted) return;
       this.#queue.start();
@@ -116,83 +104,103 @@ export class KindsController implements AsyncDisposable {
     await this.#queue.stop();
     await this.#runners[Symbol.asyncDispose]();
     await this.#rightsKeeper[Symbol.asyncDispose]();
-    await this.#around.namespaces.ended();
+    await this.#namespaces.ended();
     await this.#cluster.ended();
   }
 
-  /** One pass over a definition. Returns the delay until the next, if one is needed although nothing changes. */
-  async #reconcile(name: string): Promise<number | undefined> {
+  /** One pass over some linked definitions. Returns the delay until the next, if one is needed although nothing changes. */
+  async #reconcile(names: readonly string[], queued: ReadonlySet<string>): Promise<number | undefined> {
+    const [admissions, failures]: [Admission[], unknown[]] = [[], []];
+    // A definition that cannot be admitted keeps the others from rolling out, but not from being accepted.
+    for (const name of names)
+      await this.#admit(name, queued.has(name)).then(
+        (admission) => admission && admissions.push(admission),
+        (error: unknown) => failures.push(error),
+      );
+    const results = await this.#rollOut(admissions, failures.length > 0);
+    // An undo or a new revision acts on the other kinds only until it is reported, so their statuses are stored first.
+    const isNews = ({ stored, latest }: Admission): boolean =>
+      withdrawnOf(stored).includes(latest) || statusOf(stored).rollout?.revision !== latest;
+    for (const admission of admissions.toSorted((a, b) => Number(isNews(a)) - Number(isNews(b))))
+      await this.#store(admission, results.get(nameOf(admission.stored)), admissions);
+    if (failures.length > 0) throw failures[0];
+    const nowMs = this.#cluster.host.now().getTime();
+    const delayMs = Math.min(
+      ...admissions.map(({ dueMs }) => Math.max(dueMs - nowMs, 1)),
+      ...[...results.values()].flatMap(({ delayMs }) =>
+        delayMs === undefined ? [] : Math.min(delayMs, intervals.wave),
+      ),
+    );
+    return delayMs < Infinity ? delayMs : undefined;
+  }
+
+  /** Returns `undefined` if the definition is gone, or is now let go. */
+  async #admit(name: string, isQueued: boolean): Promise<Admission | undefined> {
     this.#counting.get(name)?.();
     this.#counting.delete(name);
-    const found = this.#cluster.objects(kindDefinitionKind).get("", name);
+    const [found, known] = [this.#find(name), this.#admissions.get(name)];
+    const isSame = known?.stored.metadata.resourceVersion === found?.metadata.resourceVersion;
+    if (known && isSame && !isQueued && this.#cluster.host.now().getTime() < known.dueMs) return known;
+    this.#admissions.delete(name);
     if (found === undefined) {
       this.#reportedMs.delete(name);
+      this.#releases.forget(name);
       return this.#runners.stop(name);
     }
+    const admission = await admitDefinition(found, this.#cluster, this.#runners, this.#rights);
+    if (admission !== undefined) this.#admissions.set(name, admission);
+    return admission;
+  }
 
-    const admission = await this.#admit(await this.#prepare(found));
-    if (admission === undefined) return undefined;
-    const { stored, accepted, latest, blocker, deletion } = admission;
-    const runner = latest === "" ? undefined : await this.#runners.run(accepted, stored);
-    if (runner?.controller.kind.instances.isComplete) await this.#rights.ensure(stored);
-    const { outcome, status } = await this.#rollOut(admission, runner);
+  /** Takes the next step of the releases, as far as the watches and the blockers allow. */
+  #rollOut(admissions: readonly Admission[], hasFailed: boolean): Promise<ReadonlyMap<string, StepResult>> {
+    const participants = new Map<string, Participant>();
+    let unread = hasFailed ? reconciling("Waiting", "reading the definitions of the linked kinds") : undefined;
+    for (const { accepted: definition, blocker, runner } of admissions) {
+      const kind = runner?.controller.kind;
+      const isLoading =
+        kind !== undefined && !(kind.failure === undefined ? kind.isComplete : kind.instances.isComplete);
+      if (isLoading || blocker?.state === "reconciling")
+        unread = reconciling("Waiting", `reading the instances of ${definition.spec.kind}`);
+      if (runner === undefined || isLoading) continue;
+      const refusal = blocker?.removesUsedField
+        ? "field"
+        : (blocker ?? kind?.failure) === undefined
+          ? undefined
+          : "other";
+      const revisions = loadRevisions(definition, this.#cluster);
+      participants.set(nameOf(definition), { definition, revisions, refusal, rollouts: runner.rollouts });
+    }
+    const isObsolete = (): boolean =>
+      admissions.some(
+        ({ stored }) => this.#find(nameOf(stored))?.metadata.resourceVersion !== stored.metadata.resourceVersion,
+      );
+    return this.#releases.step({ participants, unread, isObsolete });
+  }
+
+  /** Stores what a pass has found out about one definition, and lets its instances follow. */
+  async #store(admission: Admission, step: StepResult | undefined, linked: readonly Admission[]): Promise<void> {
+    const { stored, accepted, latest, blocker, deletion, runner } = admission;
+    const [name, kind] = [nameOf(stored), runner?.controller.kind];
+    const isRead = kind?.isComplete === true && kind.failure === undefined;
+    const outcome = blocker ?? (isRead ? step?.outcome : undefined) ?? describeWatches(kind);
+    const status = {
+      ...statusOf(accepted),
+      ...(isRead && kind.instances.revisions.counts(latest)),
+      ...(isRead && step?.status),
+    };
     const report = { outcome: withDeletion(outcome, deletion), status };
     const waits = this.#isJustReported(name) && changesOnlyCounts(stored, report);
     if (waits) this.#countLater(name);
     const written = waits ? stored : await this.#report(admission, report, runner);
-    if (written !== undefined && runner !== undefined) {
-      this.#assignRevisions(written, runner);
-      if (!waits) await this.#recordRevisions(written, runner);
-      if (needsDiscovery(runner.controller.kind.state, runner.controller.kind)) return intervals.unserved;
-    }
-    return (blocker ?? deletion) && intervals.refused;
-  }
-
-  /** Makes up for what a second publisher has left in a definition, and for what a restore has taken from it. */
-  async #prepare(found: KubernetesObject): Promise<KindDefinition> {
-    const definition = await protectDefinition(found, this.#cluster);
-    return recoverDefinition(await dropFormerFields(definition, this.#cluster), this.#cluster);
-  }
-
-  /** Returns `undefined` if the definition was deleted, and is now let go. */
-  async #admit(stored: KindDefinition): Promise<Admission | undefined> {
-    const isDeleted = stored.metadata.deletionTimestamp !== undefined;
-    const deletion = isDeleted ? await this.#release(stored) : undefined;
-    if (isDeleted && deletion === undefined) return undefined;
-    const revision = await revisionOf(stored, stored, storedRevisions(stored.metadata.name ?? "", this.#cluster));
-    const blocker = deletion?.state === "stalled" ? deletion : await acceptDefinition(stored, revision, this.#cluster);
-    const status = statusOf(stored);
-    const latest = blocker === undefined ? revision.name : (status.revision ?? "");
-    const accepted = { ...stored, status: { ...status, ...(latest !== "" && { revision: latest }) } };
-    return { stored, accepted, latest, blocker, deletion };
-  }
-
-  /** Lets a deleted definition go, or returns what keeps it. */
-  async #release(definition: KindDefinition): Promise<ReconcileOutcome | undefined> {
-    const kind = this.#runners.get(definition.metadata.name ?? "")?.controller.kind;
-    const cached =
-      kind === undefined || kind.failure !== undefined ? [] : kind.instances.summaries().map(({ key }) => key);
-    const deletion = await releaseDefinition(definition, cached, this.#cluster);
-    if (deletion === undefined) await this.#rights.release(definition);
-    return deletion;
-  }
-
-  /** Counts the instances and takes the next step of the rollout, as far as the watches and the blocker allow. */
-  async #rollOut({ accepted, latest, blocker }: Admission, runner: KindRunner | undefined): Promise<DefinitionReport> {
-    const status = statusOf(accepted);
-    const kind = runner?.controller.kind;
-    if (runner === undefined || !kind?.isComplete || kind.failure !== undefined) {
-      return { outcome: blocker ?? describeWatches(kind), status };
-    }
-    const revisions = loadRevisions(accepted, this.#cluster);
-    const counted = { ...status, ...kind.instances.revisions.counts(latest) };
-    if (blocker !== undefined) return { outcome: blocker, status: counted };
-    const { name = "", resourceVersion } = accepted.metadata;
-    const isObsolete = (): boolean =>
-      this.#cluster.objects(kindDefinitionKind).get("", name)?.metadata.resourceVersion !== resourceVersion;
-    const step = await runner.rollouts.step({ definition: accepted, revisions, isObsolete, around: this.#around });
-    if (step.delayMs !== undefined) this.#queue.addAfter(name, Math.min(step.delayMs, intervals.wave));
-    return { outcome: step.outcome, status: { ...counted, ...step.status } };
+    if (written === undefined || runner === undefined) return;
+    this.#assignRevisions(written, runner);
+    if (!waits)
+      await this.#recordRevisions(
+        written,
+        runner,
+        linked.map((each) => each.accepted),
+      );
   }
 
   /** A new leader that is still reading the instances leaves the status alone, because it knows less than the last one did. */
@@ -216,11 +224,17 @@ export class KindsController implements AsyncDisposable {
   }
 
   /** Records for backups which revisions are in use, and forgets the old ones that are not. */
-  async #recordRevisions(definition: KindDefinition, { controller: { kind }, records }: KindRunner): Promise<void> {
+  async #recordRevisions(
+    definition: KindDefinition,
+    { controller: { kind }, records }: KindRunner,
+    linked: readonly KindDefinition[],
+  ): Promise<void> {
     if (!kind.instances.isComplete || statusOf(definition).rollout === undefined) return;
     const running = kind.instances.revisions.inUse();
     const { latest, stable } = loadRevisions(definition, this.#cluster);
-    const record = records.get(definition, stable, this.#cluster.host.now());
+    const outer = linked.filter((each) => nestedKinds(each, linked).some((inner) => nameOf(inner) === kind.name));
+    const hold = [definition, ...outer].flatMap(({ spec }) => spec.rollout?.hold ?? []);
+    const record = records.get(definition, stable, hold, this.#cluster.host.now());
     await saveRolloutRecord(definition, record, this.#cluster);
     const recorded = record.instances.map(({ revision }) => revision);
     await forgetRevisions(kind.name, new Set([...running, ...recorded, latest, stable]), this.#cluster);
@@ -234,15 +248,8 @@ export class KindsController implements AsyncDisposable {
     for (const { metadata } of this.#definitions().filter(concerns)) this.#queue.add(metadata.name ?? "");
   }
 
-  /** Queues a definition that has changed, and those that may be held up by it. */
-  #noteDefinition(name: string): void {
-    this.#queue.add(name);
-    this.#queueWhere((other) => {
-      const { waitsFor, stopped, gate } = statusOf(other).rollout ?? {};
-      return (
-        waitsFor === name || gate?.kind !== undefined || (stopped !== undefined && other.spec.creates.includes(name))
-      );
-    });
+  #find(name: string): KindDefinition | undefined {
+    return this.#cluster.objects(kindDefinitionKind).get("", name) as KindDefinition | undefined; // by its CRD
   }
 
   /** Unless a change of an instance may end what the definition waits for, it only alters its counts, which need not be prompt. */
@@ -252,12 +259,16 @@ export class KindsController implements AsyncDisposable {
   }
 
   #mayEndWait(name: string, key: string): boolean {
-    const definition = this.#cluster.objects(kindDefinitionKind).get("", name) as KindDefinition | undefined; // by its CRD
-    const waiting = conditionOf(definition, "Reconciling");
-    if (definition === undefined || waiting?.status !== "True") return false;
-    if (waiting.reason === "Deleting")
-      return this.#runners.get(name)?.controller.kind.instances.summaries([key]).length !== 1;
-    return waiting.reason !== "RollingOut" || this.#runners.get(name)?.rollouts.mayAdvance(definition, key) === true;
+    const waiting = conditionOf(this.#find(name), "Reconciling");
+    if (waiting?.status !== "True" || waiting.reason === "RollingOut") return this.#mayAdvance(name, key);
+    return (
+      waiting.reason !== "Deleting" || this.#runners.get(name)?.controller.kind.instances.summaries([key]).length !== 1
+    );
+  }
+
+  #mayAdvance(name: string, key: string): boolean {
+    const runner = this.#runners.get(name);
+    return runner !== undefined && this.#releases.mayAdvance(name, key, runner.rollouts);
   }
 
   #countLater(name: string): void {

@@ -38,7 +38,7 @@ import { runningSecrets } from "../rollouts/running-secrets.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
 import { type FormerUse, findFormerUses } from "./former-uses.ts";
 import { openKind } from "./open-kind.ts";
-import { previewSchedule, type Schedule } from "./preview-schedule.ts";
+import { findLeftOut, type Schedule } from "./preview-schedule.ts";
 import { afterChanges, withUnpublishedSchemas } from "./unpublished-schemas.ts";
 
 /** What publishing a definition would do. */
@@ -50,7 +50,7 @@ export interface KindPreview {
   readonly total: number;
   /** The instances that would move to the revision. */
   readonly moving: readonly InstancePreview[];
-  /** Who would move when. @default all move in waves, without a wait */
+  /** Who would move when, as `previewRelease` tells. @default all move in waves, without a wait */
   readonly schedule?: Schedule | undefined;
   /** Who uses the former versions and field names. @default there are none */
   readonly formerUses?: readonly FormerUse[] | undefined;
@@ -117,8 +117,7 @@ export async function previewKind(
       ? new SlipwayError(`${name}: ${cause.message}`, { code: "READ_FAILED" })
       : cause;
   });
-  const schedule = await previewSchedule(present, revision.name, moving, kind);
-  return { ...preview, moving, ...(schedule && { schedule }) };
+  return { ...preview, moving };
 }
 
 /** The verdict on a definition as a whole, and what the cluster has of its kind. */
@@ -172,7 +171,10 @@ async function checkDefinition(
     ...findStageProblems(definition.spec.rollout, definition.spec.scope),
     ...findStranded(definition, instances, kinds),
   ].filter((refusal) => refusal !== undefined);
-  const lagging = findMoving(definition, revision.name, present, instances);
+  const behind = findMoving(definition, revision.name, present, instances);
+  const leftOut =
+    behind.length === 0 ? undefined : await findLeftOut(definition, released, definitions, lister, signal);
+  const lagging = behind.filter((key) => !leftOut?.has(key));
   const formerUses = isServed ? findFormerUses(definition.spec, crd, instances) : [];
   const preview = {
     revision: revision.name,

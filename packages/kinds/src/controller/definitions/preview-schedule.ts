@@ -1,15 +1,18 @@
-/** Who would get a revision when, read with a user's rights. */
-import { hasReason } from "@slipway/controller";
+/** Who would get a release when, read with a user's rights. */
 import { namespaces } from "@slipway/controller/kinds";
-import { type KubeClient, type KubernetesObject, objectAt } from "@slipway/objects";
-import { isKindAbsent } from "@slipway/objects/cluster";
+import type { KubeClient, KubernetesObject } from "@slipway/objects";
+import { statusOf } from "../../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
-import { calendarOf } from "../../rollout-model/calendar.ts";
-import { type PlannedStage, planStages } from "../../rollout-model/forecast.ts";
-import { type RolloutInstance, rolloutInstanceOf } from "../../rollout-model/instance.ts";
-import { kindsBefore, nestsSeveral, orderKinds, relatedKinds } from "../../rollout-model/kind-order.ts";
-import { rolloutOf } from "../../rollout-model/phase.ts";
-import type { RunningKind } from "../instances/cache/running-kind.ts";
+import { findStageProblems } from "../../definition/stage-problems.ts";
+import { readInstances, unlessUnreadable } from "../../operations/read-linked.ts";
+import { calendarOf, type FindNamespace } from "../../rollout-model/calendar.ts";
+import { findUnprovable, type PlannedStage, planStages } from "../../rollout-model/forecast.ts";
+import { linkedWith, linkKinds, nameOf, nests } from "../../rollout-model/links.ts";
+import { type KindRollout, rolloutOf, targetOf } from "../../rollout-model/phase.ts";
+import { describeOrder } from "../../rollout-model/release/order.ts";
+import { type LinkedKind, noteReleases } from "../../rollout-model/release/releases.ts";
+import { Standings, surroundingsOf, withLeftOut } from "../../rollout-model/release/standing.ts";
+import { releasesOf, takesPart } from "../../rollout-model/release/survey.ts";
 import type { InstancePreview } from "../rollouts/preview-instance.ts";
 
 export interface Schedule {
@@ -17,79 +20,157 @@ export interface Schedule {
   readonly notes: readonly string[];
 }
 
-/** Returns `undefined` if the instances simply move in waves. */
-export async function previewSchedule(
-  present: KubernetesObject | undefined,
-  revision: string,
-  moving: readonly InstancePreview[],
-  { state: { definition }, instances, options: { client, signal, host } }: RunningKind,
-): Promise<Schedule | undefined> {
-  const status = { ...objectAt(present, "status"), revision };
-  const rollout = rolloutOf(
-    { ...definition, metadata: (present ?? definition).metadata, status },
-    instances.summaries(),
-  );
-  const notes =
-    rollout.status.paused === undefined
-      ? []
-      : [`The rollout is paused. To go on: slipway kinds resume ${rollout.kind}`];
-  const listed = await client.list(namespaces, { signal }).catch(unlessUnreadable);
-  if (listed === undefined)
-    return {
-      stages: [],
-      notes: [...notes, "Stages and maintenance windows are not shown, because you may not list Namespaces."],
-    };
-  const byName = new Map(listed.items.map(({ metadata }) => [metadata.name, metadata]));
-  const calendar = calendarOf(rollout.settings, (name) => byName.get(name), host.now().getTime());
-  const affected = new Set(
-    moving.flatMap(({ instance, changes, hooks, waits }) => (changes.length > 0 || hooks || waits ? instance : [])),
-  );
-  const stages = planStages({ ...rollout, calendar }, affected);
-  return stages.length + notes.length === 0 ? undefined : { stages, notes };
-}
+type Lister = Pick<KubeClient, "list">;
 
-export interface OrderPreview {
-  /** The released definitions, each after those that it nests or depends on. */
-  readonly ordered: readonly KindDefinition[];
-  readonly notes: readonly string[];
-}
-
-/** @param moving those of the released definitions that have instances to move */
-export async function previewOrder(
-  released: readonly KindDefinition[],
-  moving: readonly KindDefinition[],
-  client: KubeClient,
-  signal: AbortSignal,
-): Promise<OrderPreview> {
-  if (moving.length < 2) return { ordered: released, notes: [] };
-  const live = (await client.list(kindDefinitionKind, { signal })).items as readonly KindDefinition[]; // by their CRD
-  const all = [...new Map([...live, ...released].map((each) => [each.metadata.name, each])).values()];
-  const related = new Set(moving.flatMap((each) => relatedKinds(each, all)).map(({ metadata }) => metadata.name));
-  const outer: RolloutInstance[] = [];
-  for (const { spec } of live.filter((each) => related.has(each.metadata.name) && nestsSeveral(each, all))) {
-    const listed = await client
-      .list({ group: spec.group, version: spec.version, kind: spec.kind }, { signal })
-      .catch(unlessUnreadable);
-    for (const instance of listed?.items ?? []) outer.push(rolloutInstanceOf(instance));
-  }
-  const { pairs, ignored } = orderKinds(all, outer);
-  const namesIn = (some: typeof pairs): readonly (readonly string[])[] =>
-    some.filter((pair) => pair.every((each) => moving.includes(each))).map((pair) => pair.map(({ spec }) => spec.kind));
-  const notes = [
-    ...namesIn(pairs).map(([later, earlier]) => `${later} rolls out after ${earlier}, on which it depends.`),
-    ...namesIn(ignored).map(
-      ([later, earlier]) =>
-        `Warning: the dependency of ${later} on ${earlier} is ignored in this release, because the orders form a cycle.`,
-    ),
-  ];
-  const depthOf = (kind: KindDefinition): number => kindsBefore(kind, all, pairs).length;
-  return {
-    ordered: pairs.length === 0 ? released : released.toSorted((a, b) => depthOf(a) - depthOf(b)),
-    notes: [...new Set(notes)],
+/** A definition that is about to be published, with what its preview has found. */
+export interface Published {
+  readonly definition: KindDefinition;
+  readonly preview: {
+    readonly revision: string;
+    readonly moving: readonly InstancePreview[];
+    readonly followsOuter?: boolean | undefined;
   };
 }
 
-function unlessUnreadable(error: unknown): undefined {
-  if (hasReason(error, "Forbidden") || isKindAbsent(error)) return undefined;
-  throw error;
+export interface ReleasePreview {
+  /** The published definitions, in the order in which they reach a tree. */
+  readonly ordered: readonly KindDefinition[];
+  /** A definition has none if its instances simply move in waves. */
+  readonly schedules: ReadonlyMap<KindDefinition, Schedule>;
+  readonly notes: readonly string[];
+}
+
+export async function previewRelease(
+  published: readonly Published[],
+  client: Lister,
+  now: Date,
+  signal: AbortSignal,
+): Promise<ReleasePreview> {
+  const definitions = published.map(({ definition }) => definition);
+  const [ordered, schedules, notes]: [KindDefinition[], Map<KindDefinition, Schedule>, string[]] = [[], new Map(), []];
+  if (published.every(({ preview }) => preview.moving.length === 0)) return { ordered: definitions, schedules, notes };
+  const live = await readDefinitions(client, signal);
+  const listed = await client.list(namespaces, { signal }).catch(unlessUnreadable);
+  const byName = new Map(listed?.items.map(({ metadata }) => [metadata.name, metadata]));
+  for (const linked of linkKinds(afterPublishing(live, definitions))) {
+    const own = published.filter(({ definition }) => linked.includes(definition));
+    if (own.every(({ preview }) => preview.moving.length === 0)) {
+      ordered.push(...linked.filter((each) => definitions.includes(each)));
+      continue;
+    }
+    const kinds: LinkedKind[] = [];
+    for (const each of linked) {
+      const present = live.find((other) => nameOf(other) === nameOf(each));
+      const found = asPublished(each, present, own, (name) => byName.get(name), now);
+      kinds.push({ ...found, rollout: { ...found.rollout, instances: await readInstances(present, client, signal) } });
+    }
+    const around = surroundingsOf(kinds.length === 1 ? kinds : noteReleases(kinds));
+    for (const release of releasesOf(around)) {
+      const moving = release.filter((kind) => takesPart(kind, around));
+      const standings = kinds.length === 1 ? undefined : new Standings(release, moving, around);
+      for (const kind of moving) {
+        const { definition, preview } = own.find((each) => nameOf(each.definition) === nameOf(kind.definition)) ?? {};
+        const schedule = preview?.moving.length
+          ? scheduleOf(standings?.rolloutOf(kind) ?? kind.rollout, kind.affected, listed !== undefined)
+          : undefined;
+        if (definition && schedule) schedules.set(definition, schedule);
+      }
+    }
+    const changed = own.filter(({ preview }) => preview.moving.length > 0 || preview.followsOuter);
+    const retiring = changed.flatMap(({ definition, preview }) => (preview.followsOuter ? definition : []));
+    const order = describeOrder(
+      linked,
+      changed.map(({ definition }) => definition),
+      retiring,
+      kinds.flatMap(({ rollout }) => rollout.instances),
+    );
+    ordered.push(...order.ordered.filter((each) => definitions.includes(each)));
+    notes.push(...order.notes);
+  }
+  return { ordered, schedules, notes };
+}
+
+/** The kind as the controller would see it just after the publication, without its instances. */
+function asPublished(
+  next: KindDefinition,
+  present: KindDefinition | undefined,
+  published: readonly Published[],
+  find: FindNamespace,
+  now: Date,
+): LinkedKind {
+  const { preview } = published.find(({ definition }) => definition === next) ?? {};
+  const revision = preview?.revision ?? statusOf(present).revision ?? "";
+  const definition = { ...next, metadata: (present ?? next).metadata, status: { ...statusOf(present), revision } };
+  const changes = ({ changes, hooks, waits }: InstancePreview): boolean =>
+    changes.length > 0 || (hooks ?? waits) !== undefined;
+  const keysOf = (isAffected: boolean): ReadonlySet<string> =>
+    new Set(preview?.moving.flatMap((each) => (changes(each) === isAffected ? each.instance : [])));
+  const rollout = rolloutOf(definition as KindDefinition, []); // the status is a copy
+  const settings = findStageProblems(rollout.settings).length === 0 ? rollout.settings : {};
+  const calendar = calendarOf(settings, find, now.getTime());
+  // A kind that retires a field goes out with the rest, after those that set the field.
+  const isFirst = published.some((each) => each.preview.followsOuter && nests(next, each.definition));
+  const arrival = revision === statusOf(present).revision ? undefined : isFirst;
+  return {
+    definition: definition as KindDefinition,
+    arrival,
+    affected: keysOf(true),
+    rollout: { ...rollout, settings, calendar, unaffected: keysOf(false) },
+  };
+}
+
+function scheduleOf(
+  rollout: KindRollout,
+  affected: ReadonlySet<string> = new Set(),
+  hasNamespaces = true,
+): Schedule | undefined {
+  const paused =
+    rollout.status.paused === undefined
+      ? []
+      : [`The rollout is paused. To go on: slipway kinds resume ${targetOf(rollout)}`];
+  if (!hasNamespaces)
+    return {
+      stages: [],
+      notes: [...paused, "Stages and maintenance windows are not shown, because you may not list Namespaces."],
+    };
+  const [stages, notes] = [planStages(rollout, affected), [...paused, ...findUnprovable(rollout)]];
+  return stages.length + notes.length === 0 ? undefined : { stages, notes };
+}
+
+/** The keys of a kind's instances that stay where they are, because an ancestor is paused or held. */
+export async function findLeftOut(
+  definition: KindDefinition,
+  released: readonly KindDefinition[],
+  live: readonly KubernetesObject[],
+  client: Lister,
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> {
+  const present = live as readonly KindDefinition[]; // by their CRD
+  const linked = linkedWith(definition, afterPublishing(present, released));
+  if (!linked.some((each) => nests(each, definition))) return new Set();
+  const kinds: LinkedKind[] = [];
+  for (const each of linked) {
+    const instances = await readInstances(
+      present.find((other) => nameOf(other) === nameOf(each)),
+      client,
+      signal,
+    );
+    kinds.push({ definition: each, rollout: rolloutOf(each, instances) });
+  }
+  const around = surroundingsOf(kinds);
+  const instances = kinds.flatMap((kind) =>
+    kind.definition === definition ? withLeftOut(kind, around).instances : [],
+  );
+  return new Set(instances.flatMap(({ key, isActive, isHeld }) => (isHeld || !isActive ? key : [])));
+}
+
+async function readDefinitions(client: Lister, signal: AbortSignal): Promise<readonly KindDefinition[]> {
+  return (await client.list(kindDefinitionKind, { signal })).items as readonly KindDefinition[]; // by their CRD
+}
+
+function afterPublishing(
+  live: readonly KindDefinition[],
+  released: readonly KindDefinition[],
+): readonly KindDefinition[] {
+  return [...new Map([...live, ...released].map((each) => [nameOf(each), each])).values()];
 }

@@ -7,6 +7,7 @@ import type { Reason } from "../../definition/outcome.ts";
 import { instanceIdOf } from "../../record/parent.ts";
 import { type KindRevisions, nextRevisionOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { hasUnseenEdit } from "../../rollout-model/instance.ts";
+import type { TreeView } from "../../rollout-model/release/tree-view.ts";
 import { findTransition, type Transition } from "../transition.ts";
 import { Contest } from "./apply/contested-fields.ts";
 import { FreeNames } from "./cache/free-names.ts";
@@ -32,6 +33,8 @@ export interface InstanceControllerOptions extends KindOptions {
   readonly onChange: (key?: string) => void;
   /** Called with the id of an instance that has had a pass or is gone, or whose child is gone. */
   readonly onSeen: (id: string) => void;
+  /** Called after a pass over an instance with custom children, which a rollout may be waiting for. */
+  readonly onChildrenSeen: (key: string) => void;
   readonly onMarked: (child: KubernetesObject) => void;
   readonly onPass: ((reason: Reason, seconds: number) => void) | undefined;
   readonly onTransition?: ((transition: Transition) => void) | undefined;
@@ -59,6 +62,8 @@ export class InstanceController implements AsyncDisposable {
   watchesChangedAtMs = 0;
   /** The revision whose unique values this leader has given to all instances. */
   reservedFor = "";
+  /** Present if the kind is linked to others. */
+  trees: TreeView | undefined;
   readonly #options: InstanceControllerOptions;
   readonly #queue: WorkQueue;
   readonly #memories = new InstanceMemories();
@@ -137,6 +142,11 @@ export class InstanceController implements AsyncDisposable {
   /** Whether the instance exists, or a pass from before its deletion may still write children. */
   knows(key: string): boolean {
     return this.#memories.has(key) || this.kind.instances.summaries([key]).length > 0;
+  }
+
+  /** Whether the status of an instance takes this state of a child into account. */
+  hasSeen(key: string, child: KubernetesObject | undefined): boolean {
+    return child === undefined || this.#memories.hasSeen(key, child);
   }
 
   /** Gives an instance a pass, because something other than itself and its children has changed. */
@@ -235,6 +245,9 @@ export class InstanceController implements AsyncDisposable {
     const written = await reportInstance(pass.instance, report, pass);
     const transition = findTransition(pass.instance, written);
     if (transition) this.#options.onTransition?.({ definition: this.kind.name, instance: key, ...transition });
+    const custom = [...pass.objects.values()].filter(({ apiVersion }) => apiVersion.includes("."));
+    pass.memory.seen = custom.length === 0 ? undefined : custom.map(({ metadata }) => metadata.resourceVersion);
+    if (custom.length > 0) this.#options.onChildrenSeen(key);
     return this.#schedule(pass, report, written);
   }
 
@@ -245,8 +258,12 @@ export class InstanceController implements AsyncDisposable {
     const memory = this.#memories.recall(key, instance, kind);
     if (memory === undefined || instance === undefined) return undefined;
     const { revisions, latest } = this.#assigned;
-    const revision = declined?.revision ?? revisions.get(revisionFor(instance, this.#assigned, [...revisions.keys()]));
-    const { generation, deletionTimestamp } = instance.metadata;
+    const { generation, deletionTimestamp, labels, namespace = "" } = instance.metadata;
+    const { trees } = this;
+    const follows = (): boolean =>
+      labels?.[instanceLabel] !== undefined && trees?.follows(labels[instanceLabel], namespace) === true;
+    const revision =
+      declined?.revision ?? revisions.get(revisionFor(instance, this.#assigned, [...revisions.keys()], follows));
     const stable = deletionTimestamp === undefined ? undefined : revisions.get(this.#assigned.stable);
     const upcoming = upcomingRevisionOf(revision, this.#assigned, kind.state.definition, this.reservedFor);
     const isNew =
@@ -262,6 +279,7 @@ export class InstanceController implements AsyncDisposable {
       upcoming,
       stable,
       latest,
+      treeOf: () => trees?.noteOf(key),
       due: this.#due && (this.#due.get(key) ?? ""),
       kind,
       memory,

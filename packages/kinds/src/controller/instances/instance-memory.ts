@@ -28,6 +28,8 @@ export interface InstanceMemory {
   lookupChanges: number;
   /** Since when the deletion of its children has been refused without a break. */
   refusedSinceMs?: number | undefined;
+  /** The versions of the custom children that its status is about. Some may be nested instances. */
+  seen?: readonly (string | undefined)[] | undefined;
   /** Absent if it is unknown what the present children were made from. */
   applied?: AppliedReads | undefined;
 }
@@ -78,6 +80,10 @@ export class InstanceMemories {
     const jobs = this.#memories.get(key ?? "")?.deletedJobs ?? [];
     if (deleted?.kind === "Job" && jobs.length < maxDeletedJobs) jobs.push(deleted);
     return key;
+  }
+
+  hasSeen(key: string, { metadata }: KubernetesObject): boolean {
+    return this.#memories.get(key)?.seen?.includes(metadata.resourceVersion) === true;
   }
 
   has(key: string): boolean {

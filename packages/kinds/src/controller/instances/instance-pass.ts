@@ -2,6 +2,7 @@ import type { Parent, Reader } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import type { Revision } from "../../definition/revision.ts";
 import type { Finding } from "../../record/findings.ts";
+import type { TreeNote } from "../../record/revision-change.ts";
 import type { WasFree } from "./cache/free-names.ts";
 import type { RenderInputs } from "./cache/pass-cache.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
@@ -24,6 +25,8 @@ export interface InstancePass {
   readonly latest: string;
   /** When the update to it is due, or `""` if there is nothing to say. Absent until a new leader knows. */
   readonly due?: string | undefined;
+  /** Says how the instance's tree stands, if it is in one. */
+  readonly treeOf?: (() => TreeNote | undefined) | undefined;
   /** Whether the spec or the revision has changed since the last report. */
   readonly isNew: boolean;
   readonly kind: RunningKind;

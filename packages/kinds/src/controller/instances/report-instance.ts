@@ -58,7 +58,7 @@ export async function reportInstance(
   const found = await withProtection(instance, full, now, kind);
   const { definition } = kind.state;
   const isAuthors = "revisionChange" in objectAt(definition.spec.schema.status, "properties");
-  const revisionChange = isAuthors ? undefined : revisionChangeAfter(instance, found, definition);
+  const revisionChange = isAuthors ? undefined : revisionChangeAfter(instance, found, definition, pass.treeOf);
   const status = { ...found, ...(revisionChange && { revisionChange }) };
   // The record is written first, so that a backup has it. A restored one is needed until the instance has been ready.
   const restored = restoredRecordOf(instance);

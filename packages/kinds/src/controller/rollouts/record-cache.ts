@@ -16,7 +16,7 @@ export class RecordCache {
     });
   }
 
-  get(definition: KindDefinition, stable: string, now: Date): RolloutRecord {
+  get(definition: KindDefinition, stable: string, hold: readonly string[], now: Date): RolloutRecord {
     const { revision, completedRevisions, rollout } = statusOf(definition);
     const { generation } = definition.metadata;
     const day = now.toISOString().slice(0, 10); // deleted instances are recorded for some days
@@ -27,10 +27,11 @@ export class RecordCache {
       rollout,
       withdrawnOf(definition),
       stable,
+      hold,
       day,
     ]);
     if (this.#kept?.inputs === inputs) return this.#kept.record;
-    const record = recordOf(definition, this.#instances.summaries(), stable, now);
+    const record = recordOf(definition, this.#instances.summaries(), stable, now, hold);
     this.#kept = (rollout?.wave ?? []).length > 0 ? { inputs, record } : undefined;
     return record;
   }

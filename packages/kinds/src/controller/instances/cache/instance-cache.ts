@@ -7,7 +7,7 @@ import { pack, packBriefly, unpack } from "./packed-object.ts";
 import { RevisionIndex } from "./revision-index.ts";
 
 /** What is known about an instance without unpacking it. Whatever looks at all instances uses only this. */
-export type InstanceSummary = Pick<RolloutInstance, keyof RolloutInstance> & {
+export type InstanceSummary = Omit<RolloutInstance, "place"> & {
   /** That of its `Ready` condition, whichever spec it is about; `""` before the first pass. */
   readonly reason: string;
   /** As its status says, whichever spec that is about. */
@@ -63,13 +63,18 @@ export class InstanceCache {
   }
 
   get(key: string): KubernetesObject | undefined {
-    const packed = this.#find(key);
+    const packed = this.packed(key);
     return packed && unpack(packed);
   }
 
   /** @param keys those that do not exist are left out. @default all */
   summaries(keys?: readonly string[]): readonly InstanceSummary[] {
-    return (keys?.flatMap((key) => this.#find(key) ?? []) ?? this.#store.all()).map(summaryOf);
+    return (keys?.flatMap((key) => this.packed(key) ?? []) ?? this.#store.all()).map(summaryOf);
+  }
+
+  packed(key: string): KubernetesObject | undefined {
+    const { namespace, name } = parseKey(key);
+    return this.packedAt(namespace, name);
   }
 
   /** The cached state itself, which any change replaces. */
@@ -89,14 +94,9 @@ export class InstanceCache {
 
   /** Reads the store again, because it ignores a state that is older than the one it has. */
   #index(key: string): void {
-    const packed = this.#find(key);
+    const packed = this.packed(key);
     if (packed === undefined || summaryOf(packed).isReady) this.#unready.delete(key);
     else this.#unready.add(key);
     this.revisions.set(key, packed && summaryOf(packed).revision);
-  }
-
-  #find(key: string): KubernetesObject | undefined {
-    const { namespace, name } = parseKey(key);
-    return this.#store.get(namespace, name);
   }
 }

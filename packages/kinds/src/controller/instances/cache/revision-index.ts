@@ -1,4 +1,4 @@
-import type { InstanceCounts } from "../../../rollout-model/describe.ts";
+import type { InstanceCounts } from "../../../rollout-model/evidence.ts";
 
 /** @param hasMoved whether the instance runs another revision. Otherwise it has appeared, or is gone. */
 type Listener = (key: string, hasMoved: boolean) => void;

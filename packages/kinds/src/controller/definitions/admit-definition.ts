@@ -1,0 +1,76 @@
+/** The first part of a pass over a definition: it is accepted, refused, or let go. */
+import type { CachedClient } from "@slipway/controller";
+import type { KubernetesObject } from "@slipway/objects";
+import { statusOf } from "../../definition/definition-status.ts";
+import type { KindDefinition } from "../../definition/kind-definition.ts";
+import type { ReconcileOutcome } from "../../definition/outcome.ts";
+import { revisionOf, storedRevisions } from "../rollouts/revisions.ts";
+import { acceptDefinition } from "./accept-definition.ts";
+import { dropFormerFields } from "./change-of-publisher.ts";
+import { protectDefinition, releaseDefinition } from "./delete-definition.ts";
+import { type KindRunner, type KindRunners, needsDiscovery } from "./kind-runners.ts";
+import type { DefinitionOutcome } from "./report-definition.ts";
+import { recoverDefinition } from "./restore-definition.ts";
+import type { RetainedRights } from "./retain-rights.ts";
+
+export interface Admission {
+  readonly stored: KindDefinition;
+  /** The stored definition, with `latest` in its status. */
+  readonly accepted: KindDefinition;
+  /** The latest accepted revision; `""` if there is none. */
+  readonly latest: string;
+  /** What keeps the definition from being accepted. Its instances run on meanwhile. */
+  readonly blocker: DefinitionOutcome | undefined;
+  /** What keeps a deleted definition in the cluster. */
+  readonly deletion: ReconcileOutcome | undefined;
+  readonly runner: KindRunner | undefined;
+  /** When it has to be tried again although nothing changes, in milliseconds since 1970. */
+  readonly dueMs: number;
+}
+
+/** In milliseconds. */
+const intervals = { unserved: 5_000, refused: 15_000 } as const;
+
+/** Returns `undefined` if the definition was deleted, and is now let go. */
+export async function admitDefinition(
+  found: KubernetesObject,
+  cluster: CachedClient,
+  runners: KindRunners,
+  rights: RetainedRights,
+): Promise<Admission | undefined> {
+  // These make up for what a second publisher has left in a definition, and for what a restore has taken from it.
+  const stored = await recoverDefinition(
+    await dropFormerFields(await protectDefinition(found, cluster), cluster),
+    cluster,
+  );
+  const { name = "", deletionTimestamp } = stored.metadata;
+  const deletion = deletionTimestamp === undefined ? undefined : await release(stored, cluster, runners.get(name));
+  if (deletionTimestamp !== undefined && deletion === undefined) return void (await rights.release(stored));
+  const revision = await revisionOf(stored, stored, storedRevisions(name, cluster));
+  const blocker = deletion?.state === "stalled" ? deletion : await acceptDefinition(stored, revision, cluster);
+  const status = statusOf(stored);
+  const latest = blocker === undefined ? revision.name : (status.revision ?? "");
+  const accepted = { ...stored, status: { ...status, ...(latest !== "" && { revision: latest }) } };
+  const runner = latest === "" ? undefined : await runners.run(accepted, stored);
+  const kind = runner?.controller.kind;
+  if (kind?.instances.isComplete) await rights.ensure(stored);
+  const delayMs =
+    kind && needsDiscovery(kind.state, kind)
+      ? intervals.unserved
+      : (blocker ?? deletion)
+        ? intervals.refused
+        : Infinity;
+  return { stored, accepted, latest, blocker, deletion, runner, dueMs: cluster.host.now().getTime() + delayMs };
+}
+
+/** Lets a deleted definition go, or returns what keeps it. */
+function release(
+  definition: KindDefinition,
+  cluster: CachedClient,
+  runner: KindRunner | undefined,
+): Promise<ReconcileOutcome | undefined> {
+  const kind = runner?.controller.kind;
+  const cached =
+    kind === undefined || kind.failure !== undefined ? [] : kind.instances.summaries().map(({ key }) => key);
+  return releaseDefinition(definition, cached, cluster);
+}
