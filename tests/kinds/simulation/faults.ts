@@ -1,8 +1,8 @@
 /** The controller's process and its connection, with all that can go wrong there. */
 import { controllerName, KindsController, kindsNamespace } from "@slipway/kinds/controller";
+import type { Renderer } from "@slipway/kinds/sandbox";
 import { ApiStatusError, type KubeClient } from "@slipway/objects";
 import type { Random } from "./random.ts";
-import { createRenderer } from "./renderer.ts";
 import { sleep } from "./time.ts";
 
 const account = { name: `system:serviceaccount:${kindsNamespace}:${controllerName}`, groups: ["system:authenticated"] };
@@ -33,13 +33,14 @@ export class FaultyController {
   #caughtUpBeforeMs = 0;
   readonly #client: KubeClient;
   readonly #random: Random;
-  readonly #renderer = createRenderer();
+  readonly #renderer: Renderer;
   readonly #log: (line: string) => void;
   readonly #ending: PromiseLike<void>[] = [];
   #process: { controller?: KindsController } | undefined;
   #restart: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(admin: KubeClient, random: Random, log: (line: string) => void) {
+  constructor(admin: KubeClient, random: Random, log: (line: string) => void, renderer: Renderer) {
+    this.#renderer = renderer;
     this.#client = admin.as(account);
     this.#random = random;
     this.#log = log;

@@ -13,6 +13,7 @@ import { Moves } from "./moves.ts";
 import { keyOf, type Place } from "./objects.ts";
 import { Operator } from "./operator.ts";
 import { Random } from "./random.ts";
+import { createRenderer } from "./renderer.ts";
 import { sleep, startTime, Time } from "./time.ts";
 import { documented } from "./view.ts";
 
@@ -95,7 +96,7 @@ export class World implements AsyncDisposable {
     this.admin = this.cluster.client;
     this.time.clock = this.cluster.clock;
     this.#kubernetes = runKubernetes(this);
-    this.controller = new FaultyController(this.admin, new Random(timing), (line) => this.log(line));
+    this.controller = new FaultyController(this.admin, new Random(timing), (line) => this.log(line), createRenderer());
     for (const object of [...controllerObjects, ...roles]) await this.admin.create(object);
     for (const kind of [kinds.definition, kinds.revision, kinds.quota, kinds.event]) await this.follow(kind);
     await this.publish(hasHooks ? { hasHooks } : {});

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { assignmentOf, revisionFor } from "./assignment.ts";
 import { describeRollout } from "./describe.ts";
+import { countsOf } from "./evidence.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "./instance.ts";
 import { afterCheck, afterResume, nextStep } from "./next-step.ts";
 import { dependsOnlyOnUnready, dependsOnlyOnWave, phaseOf, rolloutOf } from "./phase.ts";
@@ -181,7 +182,7 @@ describe("earlier waves", () => {
         verdict === "waits" ? { delayMs: 500_000 } : { status: { stopped: { reason: "RolloutStopped" } } },
       );
       const few = rollout.instances.filter(({ key, isReady }) => key === "a/y" || !isReady);
-      const narrow = { ...rollout, instances: few, updatedInstances: instances.length + 1 };
+      const narrow = { ...rollout, instances: few, counts: countsOf(rollout) };
       expect([dependsOnlyOnUnready(narrow), nextStep(narrow)]).toEqual([true, step]);
     }
   });

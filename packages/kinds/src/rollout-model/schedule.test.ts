@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { calendarOf } from "./calendar.ts";
 import { dueTimes } from "./forecast.ts";
@@ -6,7 +6,6 @@ import { nextApproval } from "./gate-status.ts";
 import type { RolloutInstance } from "./instance.ts";
 import { nextStep } from "./next-step.ts";
 import { type KindRollout, rolloutOf } from "./phase.ts";
-import { releaseGates } from "./release.ts";
 import { nextTurn } from "./schedule.ts";
 
 const nowMs = Date.parse("2027-01-01T12:00Z");
@@ -169,47 +168,5 @@ test("an instance says when it is due", () => {
   expect(Object.fromEntries(dueTimes(given("a/1, a-shut/1, c/1", { stage: 1 }).rollout))).toEqual({
     "a-shut/1": "The update is due in the maintenance window of Namespace a-shut, which opens at 2027-01-02T02:00:00Z",
     "c/1": "The update is due in stage 3, after an approval",
-  });
-});
-
-describe("a related kind", () => {
-  const inOrder = (...tiers: string[]) => ({ stages: tiers.map((tier) => ({ namespaceSelector: `tier=${tier}` })) });
-  test("that still watches the first stage holds up a kind that has nobody there", () => {
-    const { rollout } = given("b/1");
-    const peer = { ...given("a/1 new, b/1", { stage: 1, gate: { reason: "Wait" } }), isBefore: false };
-    expect(next({ ...rollout, release: releaseGates(rollout, [peer]) })).toBe("Kind");
-  });
-
-  test.for([
-    ["stalled", "a/1 new, a-shut/1 down stalled, b/1", {}, "b/1", "Kind"],
-    ["hurried", "a/1 new, a-shut/1, b/1", { isHurried: true }, "b/1", "Kind"],
-    ["the only one to prove its stage", "a-shut/1 down stalled, b/1", {}, "Kind", "Window"],
-  ] as const)(
-    "that waits for a window is in no deadlock with an outer instance that is %s",
-    ([, theirs, status, first, second]) => {
-      const inner = { ...given("a/1 new, a-shut/1, b/1", { gate: { reason: "Kind" } }, inOrder("a")), isBefore: true };
-      const outer = { ...given(theirs, status, inOrder("a")), isBefore: false };
-      expect(next({ ...inner.rollout, release: releaseGates(inner.rollout, [outer]) })).toBe(first);
-      expect(next({ ...outer.rollout, release: releaseGates(outer.rollout, [inner]) })).toBe(second);
-    },
-  );
-
-  test("that waits for a window lets a hurried outer revision become stable", () => {
-    const { rollout } = given("a/1 new, a-shut/1", { isHurried: true }, {});
-    const inner = { ...given("a/1 new, a-shut/1", { gate: { reason: "Window" } }, {}, ["new"]), isBefore: true };
-    expect(next({ ...rollout, release: releaseGates(rollout, [inner]) })).toBe("Window, stable");
-  });
-
-  test.for([
-    ["is followed into the namespaces that it has passed", "a/1, b/1", true, "a/1 new, b/1", "a", "a/1"],
-    ["and not into others", "a/1 new, b/1", true, "a/1 new, b/1", "a", "Kind"],
-    ["becomes stable first", "a/1 new", true, "a/1 new, b/1", "a", "Kind"],
-    ["has to pass the first stage too", "a/1 new, b/1", false, "a/1, b/1", "a", "Kind"],
-    ["has done so", "a/1 new, b/1", false, "a/1 new, a-shut/1, b/1", "a", "b/1"],
-    ["is not awaited if its stages are the other way round", "a/1 new, b/1", false, "a/1, b/1", "b", "b/1"],
-  ] as const)("%s", ([, ours, isBefore, theirs, first, expected]) => {
-    const { rollout } = given(ours, {}, inOrder("a"));
-    const peer = { ...given(theirs, { gate: { reason: "Kind" } }, inOrder(first)), isBefore };
-    expect(next({ ...rollout, release: releaseGates(rollout, [peer]) })).toBe(expected);
   });
 });

@@ -43,7 +43,8 @@ export class LinkedQueue {
   /** Queues a definition that has changed or is gone, with all whose links that may have changed. */
   noteDefinition(name: string, definition: KindDefinition | undefined): void {
     const [creates, before] = [definition?.spec.creates.join(), this.#linked.get(name) ?? []];
-    if (creates === this.#creates.get(name)) return this.add(name);
+    this.add(name);
+    if (creates === this.#creates.get(name)) return;
     if (creates === undefined) this.#creates.delete(name);
     else this.#creates.set(name, creates);
     const groups = linkKinds(this.#options.definitions()).map((linked) => linked.map(nameOf));

@@ -28,7 +28,7 @@ test.each([
   };
   report({ a: "old", b: "new" }, "1");
   const definition = { metadata: { generation: 1 }, spec: {}, status: { revision: "new", rollout } };
-  const first = cache.get(definition as never, "old", morning as Date);
+  const first = cache.get(definition as never, "old", [], morning as Date);
   report(changes, "2");
-  expect(cache.get({ ...definition, ...edit } as never, "old", now as Date) === first).toBe(isKept);
+  expect(cache.get({ ...definition, ...edit } as never, "old", [], now as Date) === first).toBe(isKept);
 });
