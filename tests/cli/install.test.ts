@@ -271,6 +271,36 @@ test("doctor and explain say why nothing acts on an instance", async () => {
   expect(await explain()).toContain("warning: no controller is running");
 });
 
+test("doctor warns of instances that are down before they stall, but not of deleted ones", async () => {
+  await slipway(`${install} --kinds`, "deployments");
+  await makeAvailable(controller);
+  await setLease("a");
+  const names = { group: "example.com", version: "v1", kind: "Site", plural: "sites", scope: "Namespaced" } as const;
+  const spec = { ...names, format: 1, schema: { spec: { type: "object" } }, creates: [], bundle: "" } as const;
+  await cluster.client.create(instanceCrd(spec));
+  await expect.poll(() => cluster.client.list(names), { timeout: 30_000 }).toMatchObject({ items: [] });
+  const report = (object: KubernetesObject, type: string, reason: string) => {
+    const said = { reason, message: "why", observedGeneration: 1, lastTransitionTime: "2001-01-01T00:00:00Z" };
+    const value = { revision: "sites-1", conditions: [{ type, status: "True", ...said }] };
+    return cluster.client.patch({ ...refOf(object), subresource: "status" }, [{ op: "add", path: "/status", value }]);
+  };
+  const { group, version, kind } = kindDefinitionKind;
+  const definition = { apiVersion: `${group}/${version}`, kind, metadata: { name: "sites.example.com" }, spec };
+  await report(await cluster.client.create(definition), "Ready", "Ready");
+  const metadata = { namespace: "default", name: "shop" };
+  const site = await cluster.client.create({ apiVersion: "example.com/v1", kind: "Site", metadata });
+  const doctorAt = (type: string, reason: string) => report(site, type, reason).then(() => slipway("doctor"));
+  expect(await doctorAt("Reconciling", "Waiting")).toEqual({
+    code: 0,
+    text:
+      "warning: sites.example.com: 1 of 1 instance not ready, such as default/shop (Waiting)\n" +
+      "  To see why: slipway kinds status sites.example.com\n",
+  });
+  expect((await doctorAt("Stalled", "Waiting")).text).toMatch(/^warning: .* 1 of 1 instance stalled, .*\n.*\n$/);
+  expect(await doctorAt("Reconciling", "Deleting")).toEqual(healthy);
+  expect(await doctorAt("Ready", "Ready")).toEqual(healthy);
+});
+
 test("doctor names the KindDefinitions that are not ready", async () => {
   await slipway(`${install} --kinds`, "deployments");
   await makeAvailable(controller);

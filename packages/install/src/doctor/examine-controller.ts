@@ -102,15 +102,16 @@ async function checkInstances(definition: KindDefinition, client: KubeClient): P
   const remedy = `To see why: slipway kinds status ${name}`;
   try {
     const { instances, failures } = await readKindStatus(definition, client);
-    const [first] = failures;
-    if (instances.stalled === 0 || first === undefined) return [];
-    const example = printable(`${first.instances[0]} (${first.reason})`);
-    return [
-      warning(
-        `${name}: ${instances.stalled} of ${countInstances(instances.total)} stalled, such as ${example}`,
-        remedy,
-      ),
-    ];
+    const stalled = failures.filter(({ isStalled }) => isStalled);
+    // An instance that somebody has deleted is not down.
+    const waiting = failures.filter(({ isStalled, reason }) => !isStalled && reason !== "Deleting");
+    return Object.entries({ stalled, "not ready": waiting }).flatMap(([state, groups]) => {
+      const [first] = groups;
+      if (first === undefined) return [];
+      const count = groups.flatMap((group) => group.instances).length;
+      const example = printable(`${first.instances[0]} (${first.reason})`);
+      return warning(`${name}: ${count} of ${countInstances(instances.total)} ${state}, such as ${example}`, remedy);
+    });
   } catch (cause) {
     if (!hasReason(cause, "Forbidden")) throw cause;
     return [
