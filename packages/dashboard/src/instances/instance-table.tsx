@@ -3,6 +3,7 @@ import { idOf, type Kind, keyOf } from "../catalog/kind.ts";
 import { KindIcon } from "../catalog/kind-icon.tsx";
 import { Age, Badge } from "../shell/parts.tsx";
 import { linkTo } from "../shell/route.ts";
+import type { Placed } from "./instance-trees.ts";
 import { ProtectedMark } from "./protection.tsx";
 import type { Cell, Row } from "./use-instances.ts";
 
@@ -12,7 +13,7 @@ const rowHeight = 52;
 const margin = 6;
 
 interface InstanceTableProps {
-  rows: readonly Row[];
+  rows: readonly Placed<Row>[];
   kinds: readonly Kind[];
   namespace: string;
 }
@@ -54,8 +55,12 @@ export function InstanceTable({ rows, kinds, namespace }: InstanceTableProps) {
               return (
                 kind && (
                   <tr key={`${row.kind}/${row.name}`} aria-rowindex={first + index + 2}>
-                    <td>
-                      <a class="row-name" href={linkTo(namespace, "instances", idOf(kind), row.name)}>
+                    <td class={row.depth > 0 ? "row-nested" : undefined} style={{ "--depth": row.depth }}>
+                      <a
+                        class="row-name"
+                        href={linkTo(namespace, "instances", idOf(kind), row.name)}
+                        title={row.depth > 0 ? "A nested instance" : undefined}
+                      >
                         <KindIcon kind={kind} />
                         <span>{row.name}</span>
                         {row.isProtected && <ProtectedMark />}

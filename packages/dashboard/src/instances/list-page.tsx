@@ -1,16 +1,17 @@
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { idOf, type Kind, keyOf, type Scope } from "../catalog/kind.ts";
 import { KindIcon } from "../catalog/kind-icon.tsx";
 import { Chip, Empty, Failure, Heading, Pending, Search, type State, stateNames } from "../shell/parts.tsx";
 import { linkTo } from "../shell/route.ts";
 import { Failures } from "./failures.tsx";
 import { InstanceTable } from "./instance-table.tsx";
+import { treesOf } from "./instance-trees.ts";
 import { LeftVolumes } from "./left-volumes.tsx";
 import { useInstances } from "./use-instances.ts";
 
 const states: readonly State[] = ["failed", "waiting", "terminating", "ready"];
 
-/** The instances of one kind, or of all that the user may list. */
+/** The instances of one kind, or of all that the user may list. A tree counts once, with the state of its root. */
 export function ListPage({ namespace, kinds, can, kind }: Scope & { kind: Kind | undefined }) {
   const listed = (kind ? [kind] : kinds).filter((each) => can("list", each));
   const { rows, error } = useInstances(listed.map(keyOf), namespace);
@@ -18,8 +19,11 @@ export function ListPage({ namespace, kinds, can, kind }: Scope & { kind: Kind |
   const [state, setState] = useState<State>();
   const word = search.trim().toLowerCase();
   const wanted = new Set(listed.filter((each) => `${each.title} ${each.kind}`.toLowerCase().includes(word)).map(keyOf));
-  const matching =
-    rows?.filter((row) => (!state || row.state === state) && (wanted.has(row.kind) || row.name.includes(word))) ?? [];
+  const trees = useMemo(() => treesOf(rows ?? []), [rows]);
+  const matching = trees
+    .filter(([root]) => !state || root.state === state)
+    .filter((tree) => tree.some((row) => wanted.has(row.kind) || row.name.includes(word)))
+    .flat();
   const order = kind
     ? can("create", kind) && (
         <a class="button primary" href={linkTo(namespace, "order", idOf(kind))}>
@@ -58,10 +62,10 @@ export function ListPage({ namespace, kinds, can, kind }: Scope & { kind: Kind |
             <div class="toolbar">
               <Search label="Filter by name or kind" value={search} onInput={setSearch} />
               <Chip isOn={state === undefined} onClick={() => setState(undefined)}>
-                All <b>{rows.length}</b>
+                All <b>{trees.length}</b>
               </Chip>
               {states.map((each) => {
-                const count = rows.filter((row) => row.state === each).length;
+                const count = trees.filter(([root]) => root.state === each).length;
                 return (
                   (count > 0 || state === each) && (
                     <Chip key={each} isOn={state === each} onClick={() => setState(each)}>

@@ -16,6 +16,9 @@ export interface Row {
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
+  readonly uid?: string | undefined;
+  /** The uid of its controller, which for a nested instance is its parent. */
+  readonly ownerUid?: string | undefined;
   readonly created: string;
   readonly resourceVersion: string;
   readonly revision: string;

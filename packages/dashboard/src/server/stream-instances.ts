@@ -73,11 +73,13 @@ export async function streamInstances(
 }
 
 function summaryOf(object: KubernetesObject): object {
-  const { name, namespace = "", creationTimestamp: created, resourceVersion } = object.metadata;
+  const { name, namespace = "", creationTimestamp: created, resourceVersion, uid, ownerReferences } = object.metadata;
   const { revision, isActive, isReady, trouble } = rolloutInstanceOf(object);
   return {
     name,
     namespace,
+    uid,
+    ownerUid: ownerReferences?.find(({ controller }) => controller === true)?.uid,
     created,
     resourceVersion,
     revision,
