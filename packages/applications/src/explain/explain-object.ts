@@ -1,5 +1,5 @@
 import { findReason, type ReadinessState, readinessOf, type Termination } from "@slipway/deploy";
-import { type StoredFinding, storedFindingsOf } from "@slipway/deploy/engine";
+import { refOfChild, type StoredFinding, storedFindingsOf } from "@slipway/deploy/engine";
 import { readTerminations } from "@slipway/deploy/internal";
 import {
   byCodeUnit,
@@ -16,11 +16,11 @@ import {
   valueAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { isOfAction, keyOf } from "@slipway/objects/facts";
+import { isInstance, isOfAction, keyOf, lastMoveOf, type RevisionMove, recentMoves } from "@slipway/objects/facts";
 import { applicationGroup, type DerivedName, derivedNames } from "../derived-names.ts";
 import { isWaitingForHook } from "../releases/waiting-hook.ts";
 import { findParent, parentVerdict } from "./parent-verdict.ts";
-import { isRelease, Relatives } from "./relatives.ts";
+import { isRelease, Relatives, recordedChildren } from "./relatives.ts";
 
 const simulatedNode = { group: "", version: "v1", kind: "Node", namespace: "", name: "simulated" } as const;
 
@@ -42,6 +42,8 @@ export interface Explanation {
   readonly terminations?: readonly Termination[] | undefined;
   /** What the controller has found, if the object is an instance of a kind. @default nothing */
   readonly findings?: readonly StoredFinding[] | undefined;
+  /** The instances in the tree that have lately taken a new revision, the newest first. @default none has */
+  readonly newRevisions?: readonly RevisionMove[] | undefined;
   readonly derivedNames: readonly DerivedName[];
   /** Resources that could not be searched for children. */
   readonly unlisted: readonly string[];
@@ -58,6 +60,7 @@ export async function explainObject(
   root: KubernetesObject,
   client: KubeClient,
   signal: AbortSignal,
+  now: Date = new Date(),
 ): Promise<Explanation> {
   const relatives = new Relatives(client, await client.kinds({ signal }), signal);
   const seen = new Set([formatObjectKey(refOf(root))]);
@@ -111,7 +114,8 @@ export async function explainObject(
   }
 
   const tree = await expand(root, await findParent(root, client, signal));
-  const causes = causesOf(without(new Set(objects.filter(isOfAction).map(keyOf)), tree), failedByItself);
+  const blameless = new Set([...objects.filter(isOfAction).map(keyOf), ...deletedOnPurpose(tree, objects)]);
+  const causes = causesOf(without(blameless, tree), failedByItself);
   const causeKeys = new Set(causes.map(formatObjectKey));
   // A pod in a crash loop may be ready at this moment.
   const suspects = objects.filter(
@@ -121,10 +125,13 @@ export async function explainObject(
   );
   const terminations = await readTerminations(suspects, client, { signal });
   const findings = storedFindingsOf(root);
+  const moves = objects.flatMap((each) => lastMoveOf(each) ?? []);
+  const newRevisions = recentMoves(moves, root, now);
   return {
     tree,
     causes,
     ...(findings.length > 0 && { findings }),
+    ...(newRevisions.length > 0 && { newRevisions }),
     ...(terminations.length > 0 && { terminations }),
     derivedNames: namesOf(tree),
     unlisted: [...relatives.unlisted].sort(byCodeUnit),
@@ -227,6 +234,26 @@ function causesOf({ children, ...node }: ObjectTree, failedByItself: ReadonlySet
   const below = children.flatMap((child) => causesOf(child, failedByItself));
   if (failedByItself.has(formatObjectKey(node))) return [node, ...below];
   return below.length > 0 || node.state === "ready" || node.state === "unknown" ? below : [node];
+}
+
+/** The children that have gone with a deleted parent, the completed Jobs that were cleaned up, and what an instance has pruned. */
+function deletedOnPurpose(tree: ObjectTree, objects: readonly KubernetesObject[]): readonly ObjectKey[] {
+  const byKey = new Map(objects.map((each) => [keyOf(each), each]));
+  function search(node: ObjectTree): readonly ObjectKey[] {
+    const parent = byKey.get(formatObjectKey(node));
+    if (parent === undefined) return [];
+    const needed = recordedChildren(parent).filter((each) => !(each.isComplete || each.isLeftBehind || each.prune));
+    const neededKeys = new Set(needed.map((each) => formatObjectKey(refOfChild(each))));
+    return node.children.flatMap((child) => {
+      const key = formatObjectKey(child);
+      // A deleted parent waits for the children that are still going.
+      const isMeant = parent.metadata.deletionTimestamp
+        ? child.state === "missing"
+        : isInstance(parent) && !neededKeys.has(key) && (child.state === "missing" || child.state === "terminating");
+      return isMeant ? key : search(child);
+    });
+  }
+  return search(tree);
 }
 
 /** Leaves out the branches that cannot be a cause. */

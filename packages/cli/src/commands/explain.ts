@@ -73,7 +73,7 @@ async function inCluster(target: Reference, flags: ExplainFlags, host: CliHost):
   // The search lists every kind, and warnings about deprecated ones would only distract.
   await using client = await connect({ ...connectOptions(flags, host), onWarning: () => {} });
   const object = await findTarget({ ...target, namespace }, client, host.interrupted);
-  const explanation = await explainObject(object, client, host.interrupted);
+  const explanation = await explainObject(object, client, host.interrupted, host.server.now());
   await warnIfUnattended(object, client, host);
   const { waitingForHooks: _, simulated: __, unconfirmed: ___, ...data } = explanation; // these only shape the text
   const actions = { offered: offeredActionsOf(object), runs: actionRunsOf(object) };

@@ -29,11 +29,14 @@ export function formatExplanation(explanation: Explanation, actions: readonly st
   // A hook is not in the tree, and holds up its release even while other children are not ready either.
   const hooks = rows.filter((row) => waitingForHooks.includes(formatObjectKey(row)));
   const reasons = [...hooks, ...causes].map((cause) => `${title(cause)}: ${oneLine(cause.message)}`);
-  // The tree marks what is simulated.
+  const moves = (explanation.newRevisions ?? []).map(({ instance, revision, movedAt }) =>
+    oneLine(`${title(instance)} took the revision ${revision} at ${movedAt}`),
+  );
+  // The tree marks what is simulated, and new revisions have their own section.
   const notes = (explanation.findings ?? [])
-    .filter(({ effect, reason }) => effect === "informs" && reason !== "Simulated")
-    .map(({ from, message }) => oneLine(from ? `${title(from)}: ${message}` : message))
-    .filter((note) => !reasons.some((reason) => reason.includes(note)));
+    .filter(({ effect, reason }) => effect === "informs" && reason !== "Simulated" && reason !== "NewRevision")
+    .filter(({ message }) => !reasons.some((reason) => reason.includes(oneLine(message))))
+    .map(({ from, message }) => oneLine(from ? `${title(from)}: ${message}` : message));
   const sections = [
     rows.map(
       ({ label, state, message, ...ref }) =>
@@ -41,6 +44,7 @@ export function formatExplanation(explanation: Explanation, actions: readonly st
     ),
     section("Derived names:", derivedNames.map(formatDerivedName)),
     section("Not ready because:", [...new Set(reasons)]),
+    section("New revisions:", moves),
     section("Notes:", notes),
     section("Actions:", actions.map(oneLine)),
     formatTerminations(explanation.terminations, ""),

@@ -26,6 +26,7 @@ export type Finding = Circumstances &
     | About<"Adopting" | "JobFailed" | "Simulated" | "NoOperator" | "Kept">
     | About<"ClaimLeftBehind" | "NamespaceLeftBehind" | "Unreachable">
     | About<"ConditionFailing", "type" | "status" | "cause" | "message" | "regressedAt" | "overdue">
+    | About<"NewRevision", "revision" | "movedAt">
     | About<"DuplicateValue", "message">
     | About<"CopyStays", "message">
     | About<"PodTrouble", "message">

@@ -43,6 +43,8 @@ export interface TreeNote extends JsonObject {
   /** With `Broken`: the stable revision, and since when the root had been down, in milliseconds since 1970. */
   readonly stable?: string | undefined;
   readonly downSinceMs?: number | undefined;
+  /** When the instance took the revision. */
+  readonly movedAt?: string | undefined;
   /** Whether the instance has come from a backup, and has not changed its revision since. */
   readonly isRestored?: boolean | undefined;
 }

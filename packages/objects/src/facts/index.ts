@@ -55,6 +55,7 @@ export {
 export { metadataPatch } from "./metadata-patch.ts";
 export { isBeyondNamespace, isControlledByOther, isOwnedBy, otherOwnersOf } from "./owners.ts";
 export { exceedsQuota, hasStatusCode, isDenial } from "./refusals.ts";
+export { lastMoveOf, type RevisionMove, recentMoves } from "./revision-moves.ts";
 export { gainedRights } from "./rights.ts";
 export { holdsUpRollout, isReady, positionOf, templateOf, updatesInOrder } from "./stateful-set-pods.ts";
 export { findingsFormat, isInstance, type StoredFinding, storedFindingsOf } from "./stored-findings.ts";

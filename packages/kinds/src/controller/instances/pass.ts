@@ -31,9 +31,10 @@ import { inheritRecord } from "./restore/nested-records.ts";
 import { ownRestoredChildren, reclaimChildren } from "./restore/reclaim-children.ts";
 import { generatedAnnotation, isSecretOf, saveSecret } from "./secrets/generated-secret.ts";
 import { findFailingAmong } from "./status/failing-conditions.ts";
+import { findNewRevisions } from "./status/new-revisions.ts";
 import { rankFindings, showsOwnStatus } from "./status/rank-findings.ts";
 import { foreignAmong } from "./status/refusals.ts";
-import { lastingFindingsOf, maskFinding } from "./status/store-findings.ts";
+import { findRemedies, lastingFindingsOf, maskFinding } from "./status/store-findings.ts";
 import { findingOf, informs } from "./status/wording.ts";
 import { runSteps, type StepResults } from "./steps.ts";
 import { unwatched } from "./timing.ts";
@@ -60,7 +61,7 @@ export async function reconcileInstance(pass: InstancePass): Promise<Report | un
 
 /** The children get their owners even while the instance is paused or stalled. */
 async function advanceAndOwn(pass: InstancePass): Promise<PassResult | undefined> {
-  const { instance, parent, objects, kind } = pass;
+  const { instance, parent, revision, objects, kind } = pass;
   const result = await advance(pass);
   const unowned = (await ownRestoredChildren(parent, kind)) ? [unwatched] : [];
   const unshared = await settleSecondOwner(parent, objects.values(), kind);
@@ -68,7 +69,9 @@ async function advanceAndOwn(pass: InstancePass): Promise<PassResult | undefined
   const lasting = result.record
     ? []
     : [...lastingFindingsOf(instance), ...findFailingAmong(objects.values(), instance)];
-  return { ...result, findings: [result.findings, unowned, unshared, lasting, pass.declinedUndo ?? []].flat() };
+  const findings = [result.findings, unowned, unshared, lasting, pass.declinedUndo ?? []].flat();
+  const facts = { parent, objects: objects.values(), revision: revision?.name, now: kind.options.host.now() };
+  return { ...result, findings: [...findings, ...findNewRevisions({ ...facts, findings, own: result.own })] };
 }
 
 async function advance(pass: InstancePass): Promise<PassResult | undefined> {
@@ -86,13 +89,14 @@ async function advance(pass: InstancePass): Promise<PassResult | undefined> {
  * deleted. Kubernetes collects the children that the kind has no right to see.
  */
 async function finalize(pass: InstancePass): Promise<PassResult | undefined> {
-  const { objects, kind } = pass;
+  const { parent, objects, kind } = pass;
   if (!kind.children.hasAllVisible) return undefined;
   const secrets = new SecretValues();
   secrets.addObjects(objects.values());
   try {
     const findings = await finalizeInstance(pass, secrets);
-    return findings && { findings, secrets };
+    const going = [...objects.values()].filter(({ metadata }) => metadata.deletionTimestamp);
+    return findings && { findings: [...findings, ...findRemedies({ parent, cached: going })], secrets };
   } catch (error) {
     const message = messageOf(error, kind);
     return { findings: [{ reason: "Deleting", message, recheckMs: 10_000 }], secrets };

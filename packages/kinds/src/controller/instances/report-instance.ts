@@ -58,7 +58,9 @@ export async function reportInstance(
   const found = await withProtection(instance, full, now, kind);
   const { definition } = kind.state;
   const isAuthors = "revisionChange" in objectAt(definition.spec.schema.status, "properties");
-  const revisionChange = isAuthors ? undefined : revisionChangeAfter(instance, found, definition, pass.treeOf);
+  const change = isAuthors ? undefined : revisionChangeAfter(instance, found, definition, pass.treeOf);
+  const hasMoved = !["", found.revision].includes(textAt(instance, "status", "revision"));
+  const revisionChange = hasMoved && change?.tree ? { ...change, tree: { ...change.tree, movedAt: now } } : change;
   const status = { ...found, ...(revisionChange && { revisionChange }) };
   // The record is written first, so that a backup has it. A restored one is needed until the instance has been ready.
   const restored = restoredRecordOf(instance);

@@ -20,7 +20,8 @@ export function rankFindings(found: Findings, isLate = false): Ranking {
   const lead = sorted.find((each) => !informs(each));
   const notes = sorted.filter((each) => informs(each) && !(lead && rows[each.reason].onlyIfReady));
   if (lead === undefined) {
-    const message = ["All children are ready", ...sentencesOf(notes)].join(". ");
+    const said = notes.filter(({ reason }) => !rows[reason].isSilentIfReady);
+    const message = ["All children are ready", ...sentencesOf(said)].join(". ");
     const [outcome, recheckMs] = [{ state: "ready", reason: "Ready", message } as const, earliestOf(notes)];
     return { outcome, findings: notes, polls: recheckMs !== undefined, recheckMs };
   }
@@ -29,11 +30,7 @@ export function rankFindings(found: Findings, isLate = false): Ranking {
   const related = lead.reason === "ValueNeeded" ? ["ChildFailed", "ChildNotReady"] : [];
   const causes = sorted.filter(({ reason }) => reason === lead.reason || related.includes(reason));
   const cause = sentencesOf(causes).join("; ");
-  const isQuoted = (note: Finding): boolean =>
-    note.reason === "ConditionFailing" &&
-    cause.includes(note.child.name) &&
-    cause.includes(note.message || note.cause || note.type);
-  const added = notes.filter((note) => (hasNotes || rows[note.reason].followsAny) && !isQuoted(note));
+  const added = notes.filter((note) => (hasNotes || rows[note.reason].followsAny) && !isQuoted(note, cause));
   const message = sentencesOf(added).reduce((text, note) => `${text.endsWith(".") ? text : `${text}.`} ${note}`, cause);
   const hasFailedChild = hasNotes && sorted.some(({ reason }) => reason === "ChildFailed");
   const stall = stalls ?? (expires && (isLate || hasFailedChild) ? "Waiting" : undefined);
@@ -43,6 +40,14 @@ export function rankFindings(found: Findings, isLate = false): Ranking {
   const outcome = stall ? stalled(stall, message) : wait;
   const recheckMs = earliestOf(findings);
   return { outcome, findings, polls: !isWatched || recheckMs !== undefined, fault: lead.fault, recheckMs };
+}
+
+/** Whether the cause says it already, as it does when it quotes a child's message. */
+function isQuoted(note: Finding, cause: string): boolean {
+  if (note.reason === "ConditionFailing")
+    return cause.includes(note.child.name) && cause.includes(note.message || note.cause || note.type);
+  if (note.reason !== "NewRevision" && note.from === undefined) return false;
+  return sentencesOf([note, { ...note, from: undefined }]).some((sentence) => cause.includes(sentence));
 }
 
 /** Whether the status that `render` has returned is written. It must not announce children that are refused or put off. */

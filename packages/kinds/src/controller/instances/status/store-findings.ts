@@ -36,7 +36,7 @@ export function formatFindings({ findings = [], outcome }: Ranking): JsonObject 
   const brief = (text: string): string => shorten(text, most.characters).toWellFormed();
   const some = [...groupBy(findings, ({ reason }) => reason).values()].flatMap((all) => all.slice(0, most.ofOneReason));
   const items = some.slice(0, most.findings).flatMap((finding) =>
-    sentencesOf([finding]).map((message) => ({
+    sentencesOf([{ ...finding, from: undefined }]).map((message) => ({
       reason: finding.reason,
       effect: informs(finding) ? "informs" : outcome.state === "stalled" ? "stalls" : "waits",
       ...(finding.child && { child: { ...finding.child, name: brief(finding.child.name) } }),
@@ -51,7 +51,7 @@ export function formatFindings({ findings = [], outcome }: Ranking): JsonObject 
 function risingFindingsOf(instance: KubernetesObject): Findings {
   return storedFindingsOf(instance)
     .map(({ reason, child = refOf(instance), from, facts }) => ({ ...facts, reason, child, from }) as Finding) // the filter checks it
-    .filter(({ reason }) => Object.hasOwn(rows, reason) && rows[reason].rises);
+    .filter(({ reason }) => Object.hasOwn(rows, reason) && (rows[reason].rises || rows[reason].isRemedy));
 }
 
 /** What an instance goes on reporting while its passes do not get as far as its children. */
@@ -61,10 +61,20 @@ export function lastingFindingsOf(instance: KubernetesObject): Findings {
   );
 }
 
-/** Repeats what ready nested instances have found. One that is not ready is quoted while it is awaited. */
-export function findNested({ parent, cached }: Pick<PassContext, "parent" | "cached">): Findings {
+type Family = Pick<PassContext, "parent" | "cached">;
+
+/** Repeats what ready nested instances have found, and the remedies of all. One that is not ready is quoted while it is awaited. */
+export function findNested({ parent, cached }: Family): Findings {
   return cached
-    .filter((each) => conditionOf(each, "Ready")?.status === "True" && isManagedBy(parent, each))
+    .filter((each) => storedFindingsOf(each).length > 0 && isManagedBy(parent, each))
     .sort((a, b) => byCodeUnit(keyOf(a), keyOf(b)))
-    .flatMap((each) => risingFindingsOf(each).map((finding) => ({ ...finding, from: finding.from ?? refOf(each) })));
+    .flatMap((each) =>
+      risingFindingsOf(each)
+        .filter(({ reason }) => rows[reason].isRemedy || conditionOf(each, "Ready")?.status === "True")
+        .map((finding) => ({ ...finding, from: finding.from ?? refOf(each) })),
+    );
+}
+
+export function findRemedies(family: Family): Findings {
+  return findNested(family).filter(({ reason }) => rows[reason].isRemedy);
 }

@@ -24,8 +24,12 @@ interface Row<Found> {
   /** Whether it informs even after a finding that has no notes. */
   readonly followsAny?: true;
   readonly onlyIfReady?: true;
+  /** Whether the message of a ready instance leaves it out. It is stored all the same. */
+  readonly isSilentIfReady?: true;
   /** Whether the instances above report it too, because a tenant looks only at the outermost one. */
   readonly rises?: true;
+  /** Whether it says how to go on. It then rises also from an instance that is not ready, or is being deleted. */
+  readonly isRemedy?: true;
 }
 
 type Items = readonly string[];
@@ -107,13 +111,23 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
     says: () => "All changes are applied, except for the size of a volume",
   },
 
+  NewRevision: {
+    followsAny: true,
+    isSilentIfReady: true,
+    says: (it) => `${nameOf(it)} took the revision ${it.revision} at ${it.movedAt}`,
+  },
   UndoDeclined: {
     followsAny: true,
+    isRemedy: true,
     says: (it) =>
-      `It stays on the withdrawn revision, because the undo would unmount the claim ${it.claims}. Publish a revision that mounts it. Only if its data is to be left behind, run ${it.command}`,
+      `${it.from ? formatReference(it.from) : "It"} stays on the withdrawn revision, because the undo would unmount the claim ${it.claims}. Publish a revision that mounts it. Only if its data is to be left behind, run ${it.command}`,
   },
   ChildGone: { followsAny: true, says: nameOf, lists: after("Gone, and not repaired during a deletion:") },
-  HookSkippable: { followsAny: true, says: ({ skip }) => `To skip it: ${skip}` },
+  HookSkippable: {
+    followsAny: true,
+    isRemedy: true,
+    says: ({ skip, from }) => `To skip ${from ? `the delete hook of ${formatReference(from)}` : "it"}: ${skip}`,
+  },
   ChildrenNotHeld: {
     rises: true,
     says: (it) =>
@@ -130,21 +144,29 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
   },
   CopyStays: {
     followsAny: true,
+    isRemedy: true,
     says: (it) =>
       `The restored ${nameOf(it)} has ${it.message} until you change or delete it, because it may hold data`,
   },
   PodTrouble: { rises: true, says: (it) => `${nameOf(it)}: ${it.message}` },
-  JobFailed: { says: ({ child }) => `To run it again: kubectl delete job ${child.name} -n ${child.namespace}` },
+  JobFailed: {
+    isRemedy: true,
+    says: ({ child, from }) =>
+      `To run ${from ? nameOf({ child }) : "it"} again: kubectl delete job ${child.name} -n ${child.namespace}`,
+  },
   PodNotReplaced: {
+    isRemedy: true,
     says: ({ pod }) =>
       `The kind would replace the pod ${pod} by itself with { apiGroups: [""], resources: ["pods"], verbs: ["delete"] } in its rules`,
   },
   Simulated: { says: shortNameOf, lists: after("A stand-in has simulated") },
   NoOperator: {
+    isRemedy: true,
     says: ({ child }) =>
       `No operator runs here for ${formatGroupKind(child)}: add a stand-in (defineStandIn of slipway/testing) to the folder of definitions`,
   },
   HookAwaitsChildren: {
+    isRemedy: true,
     says: (it) =>
       `The ${it.event} hook ${nameOf(it)} starts once all children are ready. Only if they need it first, ` +
       `the kind's author can annotate it with slipway/hook-wait: "false", or give its chart waitBeforeHooks: false`,
