@@ -8,9 +8,16 @@ import { findAwaited, type KindRollout } from "./phase.ts";
 /** The time that an instance gets for a pass, on top of its own deadline. In seconds. */
 const marginSeconds = 120;
 
-export function waveLimitMs({ settings, status }: KindRollout): number {
+export function waveLimitMs(rollout: KindRollout): number {
+  const { settings, status } = rollout;
   const { minReadySeconds = 0 } = settings;
-  return (marginSeconds + (status.isWatched ? progressDeadlineSecondsOf(settings) + minReadySeconds : 0)) * 1000;
+  const margin = findStalledAncestor(rollout) === undefined ? marginSeconds : 0;
+  return (margin + (status.isWatched ? progressDeadlineSecondsOf(settings) + minReadySeconds : 0)) * 1000;
+}
+
+/** Says which ancestor has stalled, if an instance of the wave is ready itself and waits only for that. */
+function findStalledAncestor(rollout: KindRollout): string | undefined {
+  return findAwaited(rollout).find(({ trouble }) => trouble?.reason === "AncestorDown" && trouble.isStalled)?.trouble?.message;
 }
 
 /** A wave of instances that were ready stops the rollout. Those that were not ready hold up nothing, and are skipped. */
@@ -20,6 +27,7 @@ export function afterWaveLimit(rollout: KindRollout): RolloutStatus {
   const awaited = findAwaited(rollout);
   const late = awaited.map(({ key }) => key);
   if (!isWatched) return { ...status, wave: wave.filter((key) => !late.includes(key)), skipped: [...skipped, ...late] };
-  const message = `${listSome(late, ", ", 3)}: not ready after ${waveLimitMs(rollout) / 1000} seconds`;
+  const cause = findStalledAncestor(rollout);
+  const message = `${listSome(late, ", ", 3)}: not ready after ${waveLimitMs(rollout) / 1000} seconds${cause ? `: ${cause}` : ""}`;
   return { ...status, down: listDown(awaited), stopped: { reason: "RolloutStopped", message } };
 }

@@ -48,7 +48,8 @@ export function asJudged(member: Member, down: readonly Member[]): RolloutInstan
     isReady: false,
     readySinceMs: undefined,
     downSinceMs,
-    stall: stall && `${subject}: ${stall}`,
+    // An ancestor that had stalled before the fix came gets the time of the wave to recover.
+    stall: stall === undefined || change?.state === "Recovering" ? undefined : `${subject}: ${stall}`,
     trouble: trouble && { ...trouble, reason: "AncestorDown", message: `${subject}: ${trouble.message}` },
   };
 }

@@ -1,0 +1,110 @@
+/** A Shop nests some Stores, and a Front that depends on them. Each of the three runs one Deployment. */
+import { buildKind } from "@slipway/kinds/build";
+import type { Renderer } from "@slipway/kinds/sandbox";
+import { createValue, type JsonObject } from "@slipway/objects";
+import { kindFolder } from "../../support/kind-folder.ts";
+import type { Live } from "../live.ts";
+
+export const kindNames = ["Store", "Front", "Shop", "Mall"] as const;
+export type KindName = (typeof kindNames)[number];
+
+/** What a revision does. */
+export interface Code {
+  readonly release: number;
+  /** `crashes` its own pods. A Store that `misleads` stays ready, but its Shop crashes. One that `whispers` does that by its status alone. */
+  readonly flaw?: "crashes" | "misleads" | "whispers" | "throws";
+  /** A Shop crashes unless it knows the protocol of its Stores. */
+  readonly protocol?: number;
+  /** Whether a Shop nests one more Store than its spec asks for. */
+  readonly addsStore?: boolean;
+}
+
+export const brokenImage = "broken";
+export const progressDeadlineSeconds = 30;
+
+const open = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
+const creates = {
+  Store: '"deployments.apps"',
+  Front: '"deployments.apps"',
+  Shop: '"deployments.apps", "stores.acme.example", "fronts.acme.example"',
+  Mall: '"shops.acme.example"',
+};
+const folder = kindFolder();
+const built = new Map<string, Live[]>();
+for (const kind of kindNames) {
+  const status = '{ type: "object", properties: { address: { type: "string" } } }';
+  const scope = kind === "Mall" ? "Cluster" : "Namespaced";
+  const members = `kind: "${kind}", scope: "${scope}", spec: ${JSON.stringify(open)}, status: ${status}, creates: [${creates[kind]}],`;
+  const { objects } = await buildKind(folder.kind(`${kind}.ts`, members));
+  // The code never runs, and copying it with each write of the definition would take most of the time.
+  built.set(
+    kind,
+    JSON.parse(JSON.stringify(objects, (key, value) => (["bundle", "sourceMap"].includes(key) ? "AAAA" : value))),
+  );
+}
+
+export const rolesOf = (kind: KindName) => built.get(kind)?.slice(0, -1) ?? [];
+
+export function definitionOf(kind: KindName, code: Code, rollout: object): Live {
+  const { spec, ...rest }: Live = built.get(kind)?.at(-1) ?? {};
+  return {
+    ...rest,
+    spec: { ...spec, format: 4, config: { kind, ...code }, rollout: { progressDeadlineSeconds, ...rollout } },
+  } as Live;
+}
+
+export const renderer: Renderer = {
+  specSchema: async () => open,
+  async render(_revision, { config }, { name, namespace, spec, observed }) {
+    const { kind, release, flaw, protocol = 0, addsStore } = config as unknown as Code & { kind: KindName };
+    if (flaw === "throws") return { outcome: "failed", message: "no" };
+    const child = (value: JsonObject, ...dependsOn: object[]) =>
+      ({ value: createValue(value), instance: name, component: `${value.kind}`, transformer: "", dependsOn }) as never;
+    const nested = (kind: string, metadata: JsonObject, ...after: object[]) =>
+      child({ apiVersion: "acme.example/v1", kind, metadata, spec: {} }, ...after);
+    const result = { outcome: "rendered", generated: {}, observes: false, asked: [], status: {} } as const;
+    if (kind === "Mall")
+      return {
+        ...result,
+        children: (spec.namespaces as string[]).map((each) =>
+          nested("Shop", { name: `${name}${each}`, namespace: each }),
+        ),
+      };
+
+    const storeNames = Array.from(
+      { length: kind === "Shop" ? Number(spec.stores ?? 1) + Number(addsStore === true) : 0 },
+      (_, index) => `${name}-${index}`,
+    );
+    const stores = storeNames.map((each) => nested("Store", { name: each }));
+    const addresses = observed.flatMap((each: Live) => (each.kind === "Store" && each.status?.address) || []);
+    const isMisled = addresses.some((address) => address === "wrong" || Number(address) > protocol);
+    const image =
+      flaw === "crashes" || spec.isBroken || isMisled ? brokenImage : `app:${flaw === "whispers" ? 0 : release}`;
+    const labels = { app: name };
+    const template = {
+      metadata: { labels },
+      spec: { containers: [{ name: "main", image, args: [`${spec.note ?? ""}`] }] },
+    };
+    const metadata = { name: `${name}.${kind.toLowerCase()}` };
+    const server = child({
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata,
+      spec: { selector: { matchLabels: labels }, template },
+    });
+    return {
+      ...result,
+      children: [...stores, ...(kind === "Shop" ? [nested("Front", { name }, ...stores)] : []), server],
+      status: kind === "Store" ? { address: flaw === "misleads" || flaw === "whispers" ? "wrong" : `${protocol}` } : {},
+      observes: kind === "Shop",
+      asked: storeNames.map((each) => ({
+        sort: "observed",
+        group: "acme.example",
+        kind: "Store",
+        namespace,
+        name: each,
+      })),
+    };
+  },
+  async [Symbol.asyncDispose]() {},
+};
