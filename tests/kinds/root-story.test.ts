@@ -1,4 +1,6 @@
 /** A tenant knows only the root, so its message and `explain` must say what happens below it. */
+import { createInterface } from "node:readline";
+import { PassThrough } from "node:stream";
 import { explainObject } from "@slipway/applications/explain";
 import { storedFindingsOf } from "@slipway/deploy/engine";
 import { buildKind } from "@slipway/kinds/build";
@@ -6,7 +8,9 @@ import { publishKind } from "@slipway/kinds/publish";
 import { type KubeClient, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { formatExplanation } from "../../packages/cli/src/explain/format-explanation.ts";
+import { treesOf } from "../../packages/dashboard/src/instances/instance-trees.ts";
 import { describeInstance } from "../../packages/dashboard/src/server/describe-instance.ts";
+import { streamInstances } from "../../packages/dashboard/src/server/stream-instances.ts";
 import { isReady, messageOf, moduleOf, refs, startWith } from "./operator-cluster.ts";
 
 const status = 'status: { type: "object", properties: { address: { type: "string" } } },';
@@ -110,4 +114,25 @@ test("a dropped instance whose hook hangs is no cause, but the root has its reme
   await cluster.edit(refs.thing, { spec: { waits: true } });
   const { causes } = await explainObject(await cluster.says("slow"), cluster.client, signal);
   expect(causes.map(({ name }) => name)).toEqual(["slow"]);
+});
+
+test("the dashboard's rows put a nested instance below its root", async () => {
+  await using cluster = await startWith([innerAt("right"), middle, rootOver("Middle")]);
+  await cluster.reach(refs.thing, isReady);
+  const kinds = ["Inner", "Middle", "Thing"].map((kind) => ({ group: "acme.example", version: "v1", kind }));
+  const [stream, stop] = [new PassThrough(), new AbortController()];
+  const response = Object.assign(stream, { writeHead: () => ({ flushHeaders() {} }) }) as never;
+  const selection = { kinds, namespace: "default", name: "" };
+  const streaming = streamInstances(selection, cluster.client, async () => undefined, response, stop.signal);
+  const rows: { kind: string; uid: string }[] = [];
+  for await (const line of createInterface({ input: stream })) {
+    const { kind, rows: listed = [] } = JSON.parse(line);
+    rows.push(...listed.map((row: object) => ({ ...row, kind: kind.split("/")[2] })));
+    if (rows.length === kinds.length) break;
+  }
+  stop.abort();
+  await streaming.catch(() => {}); // it ends only by the abort
+  expect(treesOf(rows).map((tree) => tree.map(({ depth, kind }) => `${depth} ${kind}`))).toEqual([
+    ["0 Thing", "1 Middle", "2 Inner"],
+  ]);
 });
