@@ -9,9 +9,10 @@ import type { World } from "./world.ts";
 export const stageOf = ({ published: { stages } }: World, { metadata }: Live) =>
   stages === undefined || stages[0]?.namespaceSelector === `tier=${metadata.namespace}` ? 0 : 1;
 
+// reference/stages.md: "A nested instance follows the stages of its ancestors' kinds as well as its own"
 export const lacksApproval = (world: World, instance: Live, revision: string) =>
   world.published.stages?.[stageOf(world, instance)]?.approval === true &&
-  !world.operator.decisionsOn(revision).isApproved;
+  [instance, world.rootOf(instance)].some(({ kind }) => !world.operator.decisionsOn(revision).approvedBy.has(kind));
 
 /** Whether the instance's window has kept a revision away from `sinceMs` until now. */
 export function isClosed(world: World, { metadata }: Live, revision: string, sinceMs = Date.now()): boolean {

@@ -18,7 +18,9 @@ const pausesMs = [0, 0, 10, 25, 60, 300, 2_500, 6_000, 40_000];
 export function drawHistory(seed: number): History {
   if (playsHolds(seed)) return { timing: seed, hasUniqueValues: true, steps: drawSteps(seed) };
   const all: Step[] = [...drawSteps(seed), ["break every instance", {}, 0]];
-  return { timing: seed, ...(playsHooks(seed) && { hasHooks: true }), steps: all };
+  // A kind that is linked to no other takes another path through the controller.
+  const isAlone = seed % 3 === 0 && !/"nested":true|nest a store/.test(JSON.stringify(all));
+  return { timing: seed, ...(playsHooks(seed) && { hasHooks: true }), ...(isAlone && { isAlone }), steps: all };
 }
 
 /** Each history leaves some types of steps out, so that the others meet more often. */

@@ -36,6 +36,8 @@ export interface History {
   readonly hasHooks?: boolean;
   /** Whether the two kinds of `holds.ts` exist. @default false */
   readonly hasUniqueValues?: boolean;
+  /** Whether App is linked to no other kind, so that none of its instances may nest a Vault. @default false */
+  readonly isAlone?: boolean;
   readonly steps: readonly Step[];
 }
 
@@ -45,12 +47,12 @@ export interface Outcome {
   readonly trace: readonly string[];
 }
 
-export async function play({ steps, timing, hasHooks = false, hasUniqueValues }: History): Promise<Outcome> {
+export async function play({ steps, timing, hasHooks, hasUniqueValues, isAlone }: History): Promise<Outcome> {
   await using world = new World();
   const { time } = world;
   watchInvariants(world);
   if (hasHooks) skipBrokenHooks(world);
-  await time.during(world.start(timing, hasHooks));
+  await time.during(world.start(timing, { ...(hasHooks && { hasHooks }), ...(isAlone && { isAlone }) }));
   if (hasUniqueValues) await time.during(startHolds(world));
   await time.pass(2_000); // the first revision is complete
   for (const [name, choice, thenMs] of steps) {

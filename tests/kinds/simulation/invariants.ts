@@ -9,6 +9,7 @@ import { sparesOrphans } from "./deletion-invariants.ts";
 import { growsOwnClaims } from "./growth.ts";
 import { runsHooks } from "./hook-invariants.ts";
 import { controllerOf, hasConsent, isDisposable, isForeign, isGoing, isHeld, keyOf, nameOf } from "./objects.ts";
+import { keepsTrees } from "./tree-invariants.ts";
 import { keepsWaves } from "./wave-invariants.ts";
 import type { World } from "./world.ts";
 
@@ -26,6 +27,7 @@ export function watchInvariants(world: World): void {
     sparesForeignObjects,
     keepsChildren,
     keepsWaves,
+    keepsTrees,
     keepsCalendar,
     runsHooks,
     runsActions,

@@ -36,6 +36,8 @@ export interface Publication {
   readonly hasTier?: true;
   readonly hasHooks?: true;
   readonly hasAction?: true;
+  /** Whether App may not create a Vault, so that the two kinds are not linked. */
+  readonly isAlone?: true;
 }
 
 export const progressDeadlineSeconds = 30;
@@ -48,6 +50,7 @@ export function definitionOf({
   hasTier,
   hasHooks,
   hasAction,
+  isAlone,
   ...settings
 }: Publication): Live {
   const built = builtDefinition(isRenamed);
@@ -68,6 +71,7 @@ export function definitionOf({
       config,
       schema,
       rollout,
+      ...(isAlone && { creates: built.spec.creates.filter((name: string) => name !== builtVault.metadata.name) }),
       ...(hasHooks && { format: 3 }),
       ...(hasAction && { format: 4 }),
       ...(settings.stages && { format: 4 }),

@@ -46,10 +46,18 @@ function waitsAtGate(world: World, app: Live): boolean {
     (isClosed(world, app, revision) && !stateOf(app).includes("stalled")) ||
     // reference/stages.md: "A stage begins once the one before it has proved the revision."
     (earlier.some((each) => lags(world, each)) && !earlier.some(isProof)) ||
-    // reference/stages.md: "An outer kind then follows the inner ones into each namespace, and no kind leaves a stage before the others have passed its namespaces."
-    world.all("Vault").some((vault) => lags(world, vault) && stageOf(world, vault) <= stage) ||
+    waitsWithVault(world, app) ||
     awaitsOnlyInstance(world, app)
   );
+}
+
+// reference/instances.md: "A tree gets all of it, inner instances first"
+function waitsWithVault(world: World, app: Live): boolean {
+  const vault = world.nestedIn(app);
+  if (vault === undefined || !lags(world, vault)) return false;
+  const { revision } = world.definitionOf("Vault")?.status ?? {};
+  // reference/stages.md: "A tree waits for its window as a whole."
+  return lacksApproval(world, vault, revision) || isClosed(world, vault, revision);
 }
 
 // reference/instances.md: "The kind has one instance. | It moves at once, and those that are ordered later wait for its proof."

@@ -39,10 +39,10 @@ export async function loadSimulation(...faults: readonly SourceEdit[]): Promise<
   const file = join(folder.path, `simulation-${count++}.cjs`);
   const pending = new Set(edits);
   const plant = (code: string, id: string) => {
-    const edit = edits.find((each) => id.endsWith(each.file) && code.includes(each.text));
-    if (edit === undefined) return undefined;
-    pending.delete(edit);
-    return code.replace(edit.text, () => edit.becomes);
+    const found = edits.filter((each) => id.endsWith(each.file) && code.includes(each.text));
+    if (found.length === 0) return undefined;
+    for (const edit of found) pending.delete(edit);
+    return found.reduce((edited, { text, becomes }) => edited.replace(text, () => becomes), code);
   };
   await bundle({
     input: join(import.meta.dirname, "runner.ts"),

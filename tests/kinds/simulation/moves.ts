@@ -117,11 +117,16 @@ export class Moves {
     const key = keyOf(instance.metadata);
     const isLeftOut =
       spec?.rollout?.hold?.includes(namespace) || this.#world.operator.decisionsOn(status?.revision).skipped.has(key);
-    const isAway = isGone || isGoing(instance) || isPaused(instance) || isLeftOut;
+    const root = this.#world.rootOf(instance);
+    // reference/instances.md: "The root is paused, or its kind holds the namespace. | The whole tree keeps its revisions."
+    const isRootAway = root.kind !== instance.kind && this.presentSinceMs(root) === Infinity;
+    const isAway = isGone || isGoing(instance) || isPaused(instance) || isLeftOut || isRootAway;
     const sinceMs = this.presentSinceMs(instance);
     if (isAway && sinceMs < Infinity && this.isRollingOut(status?.revision))
       this.#chosen.add(`${status.revision} ${key}`);
     this.#presentSince.set(uid, isAway ? Infinity : Math.min(sinceMs, Date.now()));
+    const vault = instance.kind === "App" && this.#world.nestedIn(instance);
+    if (vault) this.#notePresence(vault, false);
   }
 
   #noteInstance(before: Live | undefined, after: Live | undefined): void {

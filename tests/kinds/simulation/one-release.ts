@@ -3,6 +3,7 @@ import { messageOf, stateOf } from "../live.ts";
 import { definitionOf, vaultDefinitionOf } from "./kind.ts";
 import { step } from "./steps.ts";
 import { edit } from "./tenant.ts";
+import { innerFirstRule } from "./tree-invariants.ts";
 import type { World } from "./world.ts";
 
 export const releaseSteps = {
@@ -21,7 +22,7 @@ export const releaseSteps = {
     async play(world, { isInnerFirst, gapMs }) {
       world.published = { ...world.published, config: { release: 4 }, hasTier: true };
       const definitions = [vaultDefinitionOf(world.published), definitionOf(world.published)];
-      watchRelease(world, isInnerFirst);
+      watchRelease(world);
       for (const definition of isInnerFirst ? definitions : definitions.reverse()) {
         await world.time.during(world.apply(definition));
         await world.time.pass(gapMs);
@@ -30,21 +31,12 @@ export const releaseSteps = {
   }),
 };
 
-/** An outer revision that comes first may begin at once, because the inner kind is not rolling out yet. */
-function watchRelease(world: World, isInnerFirst: boolean): void {
+/** The App sets a field that only the Vault's new schema has, so a check that comes too early would reject it. */
+function watchRelease(world: World): void {
   const former = world.definition.metadata.generation ?? 0;
-  let hasInnerEnded = false;
   world.onChange((_before, after) => {
-    if (after?.kind !== "KindDefinition") return;
-    hasInnerEnded ||=
-      stateOf(world.definitionOf("Vault")) === "True Ready" && world.definitionOf("Vault")?.spec.config.hasTier;
-    if (after !== world.definition || !(after.status?.observedGeneration > former)) return;
+    if (after === undefined || after !== world.definition || !(after.status?.observedGeneration > former)) return;
     if (stateOf(after).includes("RevisionRejected") && messageOf(after)?.includes("tier"))
-      world.fail("inner kinds go first", `${messageOf(after)}`);
-  });
-  world.moves.onMove(({ instance, key, revision, from }) => {
-    if (instance.kind !== "App" || from === undefined || !world.moves.configOf(revision).hasTier) return;
-    if (isInnerFirst && !hasInnerEnded)
-      world.fail("inner kinds go first", `${key} moved while Vault was ${stateOf(world.definitionOf("Vault"))}`);
+      world.fail(innerFirstRule, `${messageOf(after)}`);
   });
 }

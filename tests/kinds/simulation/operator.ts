@@ -1,18 +1,23 @@
 /** The commands of the platform team. The checks know what it has decided from here, and not from a status. */
-import { approveRollout, pauseRollout, resumeRollout, undoRollout } from "@slipway/kinds/controller";
+import { pauseRollout, resumeRollout, undoRollout } from "@slipway/kinds/controller";
+import { approveKind } from "@slipway/kinds/operations";
 import { SlipwayError } from "@slipway/objects";
 import { type Live, stateOf } from "../live.ts";
 import type { World } from "./world.ts";
 
 /** About the rollout of one revision. */
 interface Decisions {
-  isApproved?: boolean;
+  /** The kinds whose stages have been approved for it. */
+  readonly approvedBy: Set<string>;
   /** By `approve --now`. */
   isHurried?: boolean;
   /** By a `resume` at the gate `Proof`. */
   needsNoProof?: boolean;
   readonly skipped: Set<string>;
 }
+
+/** How long `approve` waits for the controller to see a new definition. */
+const patienceMs = 1_000;
 
 /** A command refuses if there is nothing to do. */
 const unlessRefused = (error: unknown) =>
@@ -35,7 +40,7 @@ export class Operator {
   }
 
   decisionsOn(revision: string): Decisions {
-    const decisions = this.#decisions.get(revision) ?? { skipped: new Set() };
+    const decisions = this.#decisions.get(revision) ?? { approvedBy: new Set(), skipped: new Set() };
     this.#decisions.set(revision, decisions);
     return decisions;
   }
@@ -71,12 +76,21 @@ export class Operator {
   }
 
   async approve(now: boolean): Promise<void> {
-    for (const definition of this.#world.all("KindDefinition"))
-      await this.#run(definition, approveRollout, { now }, ({ status }) => {
-        const decisions = this.decisionsOn(status.revision);
-        decisions.isApproved = true;
+    const options = {
+      client: this.#world.admin,
+      signal: new AbortController().signal,
+      now: () => new Date(Date.now()),
+      onProgress() {},
+      timeoutMs: patienceMs,
+    };
+    for (const kind of ["Vault", "App"]) {
+      const covered = await approveKind(kind, { now }, options).catch(unlessRefused);
+      for (const { revision } of covered ?? []) {
+        const decisions = this.decisionsOn(revision);
+        decisions.approvedBy.add(kind);
         decisions.isHurried ||= now;
-      });
+      }
+    }
   }
 
   async #run<Options>(

@@ -135,6 +135,7 @@ export const pastBugs: readonly WrittenHistory[] = [
   {
     name: "two leaders agree about a held instance that was checked before it was ready",
     timing: 363,
+    isAlone: true,
     steps: [
       order("west/c", { image: "web:3", replicas: 2, volume: true, extra: true, migration: "migrate:2" }, 25),
       ["hold", { hold: ["east", "west"], minReadySeconds: 10 }, 300],
@@ -152,6 +153,7 @@ export const pastBugs: readonly WrittenHistory[] = [
   {
     name: "two leaders agree about an instance that was checked and paused before it was ready",
     timing: 177,
+    isAlone: true,
     steps: [
       order("west/a", { image: "web:2", replicas: 2, note: "x", volume: true, extra: true, migration: "migrate:2" }, 0),
       order("east/a", { image: "web:2", replicas: 3, volume: true, extra: false, migration: "migrate:1" }, 0),
@@ -173,6 +175,7 @@ export const pastBugs: readonly WrittenHistory[] = [
   {
     name: "a Secret that a new leader repairs makes no pod count as stale",
     timing: 1_827,
+    isAlone: true,
     steps: [
       ["publish", { release: 0, flaw: "throws", only: "b" }, 6_000],
       ["publish", { release: 0, only: "b" }, 0],

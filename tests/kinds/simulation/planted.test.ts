@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import type { History } from "./history.ts";
+import type { History, Step } from "./history.ts";
 import { loadSimulation, type SourceEdit } from "./load.ts";
 import { order, orderAll, place } from "./written-history.ts";
 
@@ -21,12 +21,24 @@ const overlooksEarlierWaves: SourceEdit = {
   becomes: "return undefined;",
 };
 
-/** Every drawn history with Apps shows this, whatever its other steps are. */
-const beginsWithTwo: SourceEdit = {
-  file: "kinds/src/rollout-model/waves.ts",
-  text: "let size = passed;",
-  becomes: "let size = Math.max(passed, 1);",
+const deletesFirstWave: History = {
+  timing: 1,
+  steps: [
+    ...orderAll("east/a", "east/b", "east/c"),
+    ["publish", { release: 1, flaw: "crashes" }, 7_500],
+    ["delete", { at, how: "Background" }, 0],
+  ],
 };
+
+const awaitsApproval: History = {
+  timing: 1,
+  steps: [
+    ["set a calendar", { first: "east", waitSeconds: 0, approval: true, nested: false }, 6_000],
+    ["release in stages", { release: 100 }, 0],
+  ],
+};
+
+const nestsVault = order("east/a", { store: true, nested: true }, 6_000);
 
 const faults: readonly Fault[] = [
   {
@@ -52,14 +64,20 @@ const faults: readonly Fault[] = [
     text: "planWaves(rollout, due, passed, affected)",
     becomes: "planWaves(rollout, due, last.size, affected)",
     breaks: "a bad revision has one instance down at a time",
-    history: {
-      timing: 1,
-      steps: [
-        ...orderAll("east/a", "east/b", "east/c"),
-        ["publish", { release: 1, flaw: "crashes" }, 2_500],
-        ["delete", { at, how: "Background" }, 0],
-      ],
+    history: { ...deletesFirstWave, isAlone: true },
+  },
+  {
+    name: "a turn whose tree is deleted counts as passed",
+    file: "kinds/src/rollout-model/release/turns.ts",
+    text: "2 * passed.length",
+    becomes: "2 * Math.max(...[...rollouts.values()].map(({ status }) => status.wave?.length ?? 0))",
+    also: {
+      file: "kinds/src/rollout-model/release/turns.ts",
+      text: "passed.length + 1",
+      becomes: "(rollout.status.wave?.length ?? 0) + 1",
     },
+    breaks: "a bad revision has one instance down at a time",
+    history: deletesFirstWave,
   },
   {
     name: "a wave does not wait for its instances to be ready",
@@ -88,7 +106,7 @@ const faults: readonly Fault[] = [
   {
     name: "a stage that waits for its window keeps the next one waiting, although it is proved",
     file: "kinds/src/rollout-model/schedule.ts",
-    text: "!isClosed(each) || (proofs.length === 0 && isAffected(each, rollout))",
+    text: "!awaitsWindow(each, rollout) || (proofs.length === 0 && isAffected(each, rollout))",
     becomes: "true",
     breaks: "a rollout ends, or says why not",
     history: {
@@ -114,16 +132,18 @@ const faults: readonly Fault[] = [
   {
     name: "a stage does not wait for its approval",
     file: "kinds/src/rollout-model/schedule.ts",
-    text: "return stage.approval === true && !approved.includes(idOf(stage));",
+    text: "return stage.approval === true && !status.approved?.includes(idOf(stage));",
     becomes: "return false;",
     breaks: "a working instance moves by the calendar",
-    history: {
-      timing: 1,
-      steps: [
-        ["set a calendar", { first: "east", waitSeconds: 0, approval: true, nested: false }, 6_000],
-        ["release in stages", { release: 100 }, 0],
-      ],
-    },
+    history: { ...awaitsApproval, isAlone: true },
+  },
+  {
+    name: "a stage of a release does not wait for its approval",
+    file: "kinds/src/rollout-model/release/shared-stages.ts",
+    text: "return [...awaited.values()];",
+    becomes: "return [];",
+    breaks: "a working instance moves by the calendar",
+    history: awaitsApproval,
   },
   {
     name: "a rollout overlooks that an earlier wave is down",
@@ -135,17 +155,40 @@ const faults: readonly Fault[] = [
     },
   },
   {
-    name: "a kind does not wait for the kind that it nests",
-    file: "kinds/src/rollout-model/nested-kinds.ts",
-    text: "return [...found].slice(1);",
-    becomes: "return [];",
-    breaks: "inner kinds go first",
+    name: "an instance does not wait for the one that it nests",
+    file: "kinds/src/rollout-model/release/trees.ts",
+    text: "if (pending.length === 0) return",
+    becomes: "if (pending.length === 0 || lags(member)) return",
+    breaks: "inner instances go first",
+    history: { timing: 1, steps: [nestsVault, ["release both kinds", { isInnerFirst: true, gapMs: 0 }, 0]] },
+  },
+  {
+    name: "a fix is rejected before the schema of the kind that it nests has arrived",
+    file: "kinds/src/controller/rollouts/release-runner.ts",
+    text: 'status.stopped?.reason === "RevisionRejected" &&',
+    becomes: "false &&",
+    breaks: "inner instances go first",
     history: {
       timing: 1,
       steps: [
-        order("east/a", { store: true, nested: true }, 6_000),
-        ["publish", { release: 1, flaw: "crashes" }, 10_000], // a fix does not give other definitions time to arrive
+        nestsVault,
+        ["publish", { release: 1, flaw: "crashes" }, 15_000], // a fix does not give other definitions time to arrive
         ["release both kinds", { isInnerFirst: false, gapMs: 1_000 }, 0],
+      ],
+    },
+  },
+  {
+    name: "a nested instance moves although its root is paused",
+    file: "kinds/src/rollout-model/release/ancestors.ts",
+    text: " && ancestors.every((each) => each.instance.isActive)",
+    becomes: "",
+    breaks: "a tree stays with its root",
+    history: {
+      timing: 1,
+      steps: [
+        nestsVault,
+        ["pause", { at, isPaused: true }, 6_000],
+        ["release both kinds", { isInnerFirst: true, gapMs: 0 }, 0],
       ],
     },
   },
@@ -292,10 +335,16 @@ describe.runIf(process.env.SLIPWAY_LONG)("the simulation finds a planted fault:"
     expect((await sound.play(fault.history)).violation?.message).toBeUndefined();
   });
 
-  test("in a drawn history, which it shrinks", async () => {
-    const faulty = await loadSimulation(beginsWithTwo);
-    const { history, report } = (await faulty.findFailure(1)) ?? {};
+  test("and shrinks its history to the steps that it needs", async () => {
+    const faulty = await loadSimulation({
+      file: "kinds/src/rollout-model/waves.ts",
+      text: "let size = passed;",
+      becomes: "let size = Math.max(passed, 1);",
+    });
+    const needed: Step = ["break every instance", {}, 0];
+    const steps: Step[] = [order("east/a"), ["edit", { at, field: "note", value: "x" }, 0], needed];
+    const { history, report } = (await faulty.findFailure(0, { timing: 1, isAlone: true, steps })) ?? {};
     expect(report).toContain("a bad revision has one instance down at a time");
-    expect(history?.steps.length).toBeLessThanOrEqual(4);
+    expect(history?.steps).toEqual([needed]);
   });
 });

@@ -22,8 +22,8 @@ export function replay(id: string): Promise<Outcome> {
   return play(positions === undefined ? history : partOf(history, positions.split(",").map(Number)));
 }
 
-export async function findFailure(seed: number): Promise<Failure | undefined> {
-  const whole = drawHistory(seed);
+/** @param whole takes the place of the seed's history */
+export async function findFailure(seed: number, whole = drawHistory(seed)): Promise<Failure | undefined> {
   let { violation } = await play(whole);
   if (violation === undefined) return undefined;
   const { invariant } = violation;

@@ -10,7 +10,7 @@ import { FaultyController } from "./faults.ts";
 import { definitionOf, kinds, type Publication, roles, vaultDefinitionOf } from "./kind.ts";
 import { runKubernetes } from "./kubernetes.ts";
 import { Moves } from "./moves.ts";
-import { keyOf, type Place } from "./objects.ts";
+import { controllerOf, keyOf, type Place } from "./objects.ts";
 import { Operator } from "./operator.ts";
 import { Random } from "./random.ts";
 import { createRenderer } from "./renderer.ts";
@@ -90,7 +90,7 @@ export class World implements AsyncDisposable {
   #kubernetes: AsyncDisposable | undefined;
   #hasEnded = false;
 
-  async start(timing: number, hasHooks: boolean): Promise<void> {
+  async start(timing: number, first: Partial<Publication>): Promise<void> {
     const namespaces = [...tenants, drillNamespace];
     this.cluster = await startTestCluster({ roles: true, garbageCollection: true, namespaces, startTime });
     this.admin = this.cluster.client;
@@ -99,7 +99,7 @@ export class World implements AsyncDisposable {
     this.controller = new FaultyController(this.admin, new Random(timing), (line) => this.log(line), createRenderer());
     for (const object of [...controllerObjects, ...roles]) await this.admin.create(object);
     for (const kind of [kinds.definition, kinds.revision, kinds.quota, kinds.event]) await this.follow(kind);
-    await this.publish(hasHooks ? { hasHooks } : {});
+    await this.publish(first);
     this.controller.start();
     for (const kind of tenantKinds) await this.follow(kind);
   }
@@ -148,6 +148,18 @@ export class World implements AsyncDisposable {
 
   definitionOf(kind: string): Live | undefined {
     return this.find("KindDefinition", { name: `${kind.toLowerCase()}s.acme.example` });
+  }
+
+  /** The App that nests a Vault. Any other instance is its own root. */
+  rootOf(instance: Live): Live {
+    const app = this.find("App", instance.metadata);
+    return app !== undefined && app.metadata.uid === controllerOf(instance) ? app : instance;
+  }
+
+  /** The Vault that an App nests. */
+  nestedIn(app: Live): Live | undefined {
+    const vault = this.find("Vault", app.metadata);
+    return vault && this.rootOf(vault).metadata.uid === app.metadata.uid ? vault : undefined;
   }
 
   /** The whole object, for a step that writes it back or passes it to a command. No check may call this. */

@@ -1,0 +1,51 @@
+/** What must hold for an App and the Vault that it nests. The two kinds get the field `tier` in one release. */
+
+import { type Live, stateOf } from "../live.ts";
+import { isPaused } from "./objects.ts";
+import type { World } from "./world.ts";
+
+export const innerFirstRule = "inner instances go first";
+
+export function keepsTrees(world: World): void {
+  for (const check of [movesInnerFirst, staysWithRoot]) check(world);
+}
+
+// reference/instances.md: "A tree gets all of it, inner instances first"
+function movesInnerFirst(world: World): void {
+  const { moves } = world;
+  const hasTier = (revision: string | undefined) => revision !== undefined && moves.configOf(revision).hasTier === true;
+  let publishedMs = Infinity;
+  world.onChange((_before, after) => {
+    if (after?.spec?.kind === "Vault" && after.spec.config.hasTier) publishedMs = Math.min(publishedMs, Date.now());
+  });
+  moves.onMove(({ instance, key, revision, from, worked }) => {
+    if (instance.kind !== "App" || from === undefined || hasTier(from) || !hasTier(revision)) return;
+    const vault = world.nestedIn(instance);
+    const { caughtUpMs } = world.controller;
+    // reference/instances.md: "Is paused, or in a namespace of `rollout.hold` | It keeps its revision."
+    if (vault === undefined || moves.presentSinceMs(vault) > caughtUpMs || hasTier(vault.status?.revision)) return;
+    // reference/instances.md: "a fix for a broken tree does not wait"
+    if (!worked && publishedMs > caughtUpMs) return;
+    world.fail(innerFirstRule, `${key} moved before its Vault, which is ${stateOf(vault)}`);
+  });
+}
+
+// reference/instances.md: "The root is paused, or its kind holds the namespace. | The whole tree keeps its revisions."
+function staysWithRoot(world: World): void {
+  /** By the uid of an App, since when it has been paused or held. */
+  const keptSince = new Map<string | undefined, number>();
+  const isKept = (app: Live) => isPaused(app) || world.definition?.spec.rollout.hold.includes(app.metadata.namespace);
+  world.onChange((_before, after) => {
+    if (after?.kind !== "App" && after?.kind !== "KindDefinition") return;
+    for (const app of world.all("App")) {
+      const { uid } = app.metadata;
+      if (isKept(app)) keptSince.set(uid, keptSince.get(uid) ?? Date.now());
+      else keptSince.delete(uid);
+    }
+  });
+  world.moves.onMove(({ instance, key, from }) => {
+    if (instance.kind !== "Vault" || from === undefined) return;
+    if ((keptSince.get(world.rootOf(instance).metadata.uid) ?? Infinity) <= world.controller.caughtUpMs)
+      world.fail("a tree stays with its root", `the Vault of ${key} moved although its App is paused or held`);
+  });
+}
