@@ -329,4 +329,23 @@ export const pastBugs: readonly WrittenHistory[] = [
       "!delete StatefulSet",
     ],
   },
+  {
+    name: "a new leader leaves a release at its approval, although one of its kinds has no instance",
+    timing: 1,
+    steps: [
+      ["set a calendar", { first: "east", waitSeconds: 0, approval: true, nested: false }, 6_000],
+      ["release in stages", { release: 100 }, 0],
+    ],
+    reaches: ["STEP release in stages", "waits for approval", "the controller starts", "!the controller writes"],
+  },
+  {
+    name: "a new leader leaves a revision waiting for its proof, although its only tree is paused",
+    timing: 1,
+    steps: [
+      order("west/b", { store: true, nested: true }, 6_000),
+      ["pause", { at, isPaused: true }, 6_000],
+      ["release both kinds", { isInnerFirst: true, gapMs: 0 }, 0],
+    ],
+    reaches: ["STEP release both kinds", "no instance has proved", "the controller starts", "!the controller writes"],
+  },
 ];

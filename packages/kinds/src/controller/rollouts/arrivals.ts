@@ -30,7 +30,7 @@ export class Arrivals {
       if (isWithdrawn || isPutOff(kind, kinds)) this.#latest.delete(name);
       if (isWithdrawn || kind.refusal || isPutOff(kind, kinds)) continue;
       if (this.#latest.get(name)?.revision === status.revision) continue;
-      const arrival = isNew(kind)
+      const arrival = isNew(kind, kinds)
         ? (kinds.map((each) => this.of(each)).find((each) => each?.open) ?? { open: 0 })
         : undefined;
       this.#latest.set(name, { revision: status.revision, arrival });
@@ -54,9 +54,13 @@ export class Arrivals {
   }
 }
 
-/** A kind's first revision is stable at once. A new leader takes one for new that has yet to be checked. */
-function isNew(kind: LinkedKind): boolean {
-  const { isChecked, stopped, waitsFor, waves } = kind.rollout.status;
+/** A kind's first revision is stable at once. A new leader takes one for new whose release has yet to begin. */
+function isNew(kind: LinkedKind, kinds: readonly LinkedKind[]): boolean {
   if (isFresh(kind)) return Boolean(statusOf(kind.definition).completedRevisions?.length);
-  return isUnderWay(kind) && (isChecked ?? stopped ?? waitsFor ?? waves) === undefined;
+  const { release } = kind.rollout.status;
+  // A revision with no instance to move is never checked, so its gate or the rest of its release has to tell.
+  const hasBegun = ({ rollout: { status } }: LinkedKind): boolean =>
+    (status.isChecked ?? status.stopped ?? status.waitsFor ?? status.waves ?? (release && status.gate)) !== undefined;
+  const together = kinds.filter((each) => each === kind || release?.revisions.includes(each.rollout.status.revision));
+  return isUnderWay(kind) && !together.some(hasBegun);
 }

@@ -93,6 +93,9 @@ function findDelays(rollouts: Rollouts, unfinished: Standings | undefined, clock
 function delayed(delays: Delays, rollouts: Rollouts): ReleaseStep {
   const stop = delays.findLast(([, { status }]) => status.stopped !== undefined);
   const leads = new Map(stop ? [stop] : delays);
+  // While a new leader has its first look, the whole release stays at its gate.
+  if (delays.every(([, { status }]) => status.gate !== undefined))
+    for (const [kind, { status }] of rollouts) if (status.gate && !leads.has(kind)) leads.set(kind, { status });
   const steps = [...rollouts].map(
     ([kind, { status }]) =>
       [kind, leads.get(kind) ?? { status: { ...status, gate: undefined, down: undefined } }] as const,
