@@ -1,11 +1,9 @@
 /** The latest release leaves its instances in the middle of their changes, and this checkout's controller takes over. */
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
-import { runProgram } from "../../testbed/src/index.ts";
-import { startProcess } from "../support/control-plane-process.ts";
-import { ensureCheckout, releases } from "./releases.ts";
+import { expect, test } from "vitest";
+import { releases } from "./releases.ts";
+import { startRelease } from "./upgrade.ts";
 
 /** The hook's pod cannot start while its namespace lacks the ConfigMap `gate`. */
 const moduleOf = (kind: string, release: string) => `
@@ -36,28 +34,11 @@ export default defineKind({
 `;
 
 test("an upgrade in the middle of a rollout, an undo and an edit that waits for a hook changes no child", async () => {
-  const [old, present] = [await ensureCheckout(releases.at(-1) ?? ""), join(import.meta.dirname, "../..")];
-  const cwd = mkdtempSync(join(tmpdir(), "upgrade-midway-"));
-  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
-  symlinkSync(join(old, "node_modules"), join(cwd, "node_modules"));
-  const command = (checkout: string) => join(checkout, "packages/cli/dist/bin.js");
-  const start = async (checkout: string) => {
-    const args = [command(checkout), "dev", "--port", "0", "--data", "data", "--no-definitions"];
-    const server = await startProcess(process.execPath, args, { cwd });
-    onTestFinished(async () => void (await server.stop("SIGKILL")));
-    return server;
-  };
-  let server = await start(old);
-  const run = (program: string, ...args: string[]) =>
-    runProgram(program, args, { cwd, env: { ...process.env, KUBECONFIG: server.kubeconfig } });
-  const kubectl = (line: string, ...more: string[]) => run("kubectl", ...line.split(" "), ...more);
-  const slipway = (...args: string[]) => run(process.execPath, command(old), ...args);
+  const { cwd, kubectl, each, slipway, upgrade } = await startRelease(releases.at(-1) ?? "");
   const publish = (kind: string, release: string, ...flags: string[]) => {
     writeFileSync(join(cwd, `${kind}.ts`), moduleOf(kind, release));
     return slipway("apply", `${kind}.ts`, "--set", kind.toLowerCase(), "--yes", ...flags);
   };
-  const each = (what: string, fields: string) =>
-    kubectl(`get ${what} -o`, `jsonpath={range .items[*]}${fields}{"\\n"}{end}`);
   const messages = (scene: string) => each(`${scene}s -n ${scene}`, '{.status.conditions[?(@.type=="Ready")].message}');
   const images = (scene: string) => each(`deployments -n ${scene}`, "{..image}");
   const children = () =>
@@ -92,8 +73,7 @@ test("an upgrade in the middle of a rollout, an undo and an edit that waits for 
   const before = await children();
   expect(before).toContain("app:bad");
 
-  await server.stop("SIGTERM");
-  server = await start(present);
+  await upgrade();
   for (const scene of Object.keys(scenes)) {
     // Each pass writes this annotation again, so its return shows that the new controller has been there.
     await kubectl(`annotate -n ${scene} ${scene}s --all slipway/record-`);
