@@ -38,6 +38,7 @@ export const shownRows = [
   ["release", "converge", 1000, "1,000 instances become ready, against the last release"],
   ["release", "the controller's peak memory", 1000, "The controller's memory for them"],
   ["release", "a rollout", 1000, "A rollout over them"],
+  ["trees", "a release", 300, "A release of three nested kinds over 300 trees"],
   ["charts", "converge", 200, "200 instances of a Helm chart become ready"],
   ["charts", "peak memory with helm", 1000, "The memory of the controller and helm for 1,000"],
   ["charts", "an edit while a new leader renders", 1000, "Edit one while a new leader renders them"],
