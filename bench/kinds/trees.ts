@@ -8,7 +8,16 @@ import { mapBounded } from "@slipway/deploy/engine";
 import { conditionOf, type KubeClient, textAt } from "@slipway/objects";
 import { cpuMs } from "../lib/process-figures.mjs";
 import { row } from "../lib/statistics.mjs";
-import { type Contender, type Figures, instancesOf, measure, repository, start, untilIdle, workers } from "./compare.ts";
+import {
+  type Contender,
+  type Figures,
+  instancesOf,
+  measure,
+  repository,
+  start,
+  untilIdle,
+  workers,
+} from "./compare.ts";
 import { pauseMs } from "./operate.ts";
 
 const [group, kinds] = ["acme.example", ["Store", "Front", "Shop"]] as const;
@@ -41,12 +50,21 @@ function releaseOf(checkout: string): Contender {
     using _ = { [Symbol.dispose]: () => rmSync(folder, { recursive: true }) };
     symlinkSync(join(checkout, "node_modules"), join(folder, "node_modules"));
     for (const kind of kinds) writeFileSync(join(folder, `${kind}.ts`), moduleOf(kind));
-    await using controller = start(process.execPath, [command, "controller", "--port", "0", "--workers", `${workers}`], cluster);
+    await using controller = start(
+      process.execPath,
+      [command, "controller", "--port", "0", "--workers", `${workers}`],
+      cluster,
+    );
     const { pid = 0 } = controller;
     await cluster.run(["wait", "--for=create", "--timeout=60s", "lease/slipway-controller", "-n", "slipway-kinds"]);
-    const [code] = await once(start(process.execPath, [command, "apply", "--yes", "--set", "trees", folder], cluster), "close");
+    const [code] = await once(
+      start(process.execPath, [command, "apply", "--yes", "--set", "trees", folder], cluster),
+      "close",
+    );
     if (code !== 0) throw new Error(`slipway apply ended with ${code}`);
-    await mapBounded(instancesOf(size), workers, (metadata) => client.create({ apiVersion: `${group}/v1`, kind: "Shop", metadata, spec: {} }));
+    await mapBounded(instancesOf(size), workers, (metadata) =>
+      client.create({ apiVersion: `${group}/v1`, kind: "Shop", metadata, spec: {} }),
+    );
     while ((await countReady(client)) < size) await sleep(2_000);
     await untilIdle(pid);
 
@@ -61,7 +79,12 @@ function releaseOf(checkout: string): Contender {
         if (conditionOf(live, "Stalled")?.status === "True") throw new Error(textAt(ready, "message"));
         if (ready?.status === "True" && ready.observedGeneration === live?.metadata.generation) break;
       }
-    return { time: performance.now() - started, cpu: cpuMs(pid) - cpuBefore, memory: Number.NaN, clusterCpu: Number.NaN };
+    return {
+      time: performance.now() - started,
+      cpu: cpuMs(pid) - cpuBefore,
+      memory: Number.NaN,
+      clusterCpu: Number.NaN,
+    };
   };
 }
 
@@ -81,7 +104,12 @@ export async function compareTrees(
     peer.push(await measure(releaseOf(release), size));
     log(JSON.stringify({ ours: ours.at(-1), release: peer.at(-1) }));
   }
-  return ([["a release", "time"], ["the controller's CPU", "cpu"]] as const).map(([name, figure]) => {
+  return (
+    [
+      ["a release", "time"],
+      ["the controller's CPU", "cpu"],
+    ] as const
+  ).map(([name, figure]) => {
     const read = (figures: Figures): number => figures[figure];
     return row({ name, size, unit: "ms", peerName: `release ${commit}`, ours: ours.map(read), peer: peer.map(read) });
   });

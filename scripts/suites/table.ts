@@ -27,6 +27,12 @@ const hundredHistories = (name: string, firstSeed: () => number): Row => ({
   args: ["-t", "history \\d+ keeps"],
   env: () => ({ SLIPWAY_SEED: String(firstSeed()), SLIPWAY_RUNS: "100" }),
 });
+const linkedHistories = (name: string, firstSeed: () => number): Row => ({
+  ...hundredHistories(name, firstSeed),
+  minutes: 6,
+  files: ["tests/kinds/releases/histories.test.ts"],
+  args: [],
+});
 const about = (packages: readonly string[], rows: readonly Row[]): Row[] => rows.map((row) => ({ ...row, packages }));
 
 const ofComposing = ["cdk8s", "core", "objects"];
@@ -146,6 +152,7 @@ const release: readonly Row[] = [
     needs: [...built.needs, "releases"],
   },
   ...[0, 1, 2].map((part) => hundredHistories(`histories-${part + 1}`, () => seedOf(currentCommit()) + 100 * part)),
+  linkedHistories("linked-histories", () => seedOf(currentCommit())),
   { name: "slow-commands", minutes: 3, files: slowCommands, needs: ["build"] },
   { name: "install-sample", minutes: 3, files: start("install"), args: ["-t", "the tutorial"], ...packed },
   { name: "launch", minutes: 4, files: launch, ...onCluster },
@@ -304,6 +311,7 @@ const slow: readonly Row[] = [
     { name: "sandbox", minutes: 15, files: ["tests/kinds/soak.test.ts"], env: inFull },
     { name: "planted-faults", minutes: 3, files: plantedFaults, env: inFull },
     ...Array.from({ length: 20 }, (_, index) => hundredHistories(`simulation-${index + 1}`, () => 1 + 100 * index)),
+    ...[0, 1, 2].map((index) => linkedHistories(`linked-simulation-${index + 1}`, () => 1 + 100 * index)),
     ...inParts(slowAcceptance, { name: "mishaps", minutes: 14, ...onCluster }),
     ...byTitles(["real pods"], { name: "broken-revisions", minutes: 13, files: pods("broken-revisions"), ...onPods }),
     // Among the mishaps is a test that needs Kubernetes 1.36.

@@ -18,11 +18,16 @@ beforeEach((context) => {
 async function check(script: string, release: string, context: TestContext, ...args: string[]): Promise<string> {
   const path = findTestData(`../checks/${script}`, context);
   const { signal } = context;
-  const printed = await runProgram(path, [await ensureCheckout(release, signal), repository, ...args], {
-    signal,
-  }).catch(({ message, stdout = "" }: ProgramFailedError) =>
-    expect.fail(message.includes(stdout) ? message : message + stdout),
-  );
+  const run = async () => runProgram(path, [await ensureCheckout(release, signal), repository, ...args], { signal });
+  // The exit code 2 is no verdict: the check could not run. The server of the first release sometimes resets a connection.
+  const again = (error: ProgramFailedError) => (error.exitCode === 2 ? run() : Promise.reject(error));
+  const printed = await run()
+    .catch(again)
+    .catch(again)
+    .catch(again)
+    .catch(({ message, stdout = "" }: ProgramFailedError) =>
+      expect.fail(message.includes(stdout) ? message : message + stdout),
+    );
   const summary = printed.trimEnd().split("\n").at(-1) ?? "";
   process.stdout.write(`${release}: ${summary}\n`);
   return summary;

@@ -80,7 +80,7 @@ test("the whole release is tried in the first stage, and apply ends at the appro
   expect(plan).toMatch(
     /stage 1 \(tier=lab\):\n +lab\/x.*3600 s.*after approval.*shop\/x.*bank\/x, in the maintenance window/s,
   );
-  expect(plan).toContain("Front rolls out after Store");
+  expect(plan).toContain("in this order: Store, Front, Stack.");
   for (const kind of ["Store", "Front", "Stack"]) await untilWatched(kind);
   expect(await releases()).toBe("222 111 111");
   expect(await run("kinds status Front")).toMatch(/stage 1 \S+ +current +1\/1 +Wait\n.* next +0\/2 +needs approval/);
@@ -89,23 +89,22 @@ test("the whole release is tried in the first stage, and apply ends at the appro
   expect(pending).toMatchObject(Array(3).fill({ reason: "Approval", stage: 2, updatedInstances: 1 }));
 });
 
-test("an approved kind waits for its dependency, and for the end of a pause", async () => {
+test("a tree needs the approval of each of its kinds, and waits for the end of a pause", async () => {
   expect(await run("kinds approve Front --revision other", 2)).toContain("was replaced");
-  expect(await run("kinds approve Front")).toContain("waiting for the rollout of Store in namespace shop");
-  await run("kinds pause Store");
-  expect(await run("kinds approve Store")).toContain("is paused");
+  expect(await run("kinds approve Front")).toMatch(/waits for approval.* slipway kinds approve Stack --release/);
+  expect(await run("kinds pause Store --release")).toContain("slipway kinds resume Store --release");
+  expect(await run("kinds approve Store --release")).toContain("is paused");
   expect(await releases()).toBe("222 111 111");
-  expect(await run("kinds resume Store")).toContain("bank/x waits for the maintenance window");
-  await run("kinds approve Stack");
-  await expect.poll(releases, patience).toBe("222 111 222");
+  expect(await run("kinds resume Store --release")).toContain("bank/x waits for the maintenance window");
+  expect(await releases()).toBe("222 111 222");
+  const { kinds: shown } = JSON.parse(await run("kinds status Front --release -o json"));
+  expect(shown).toMatchObject(["Front", "Store", "Stack"].map((kind) => ({ kind, gate: { reason: "Window" } })));
 });
 
-test("a window holds until it opens or is overridden", async () => {
+test("a window holds a whole tree until it is overridden", async () => {
   const due = async () => conditionOf(await cluster.client.get({ ...stack, namespace: "bank" }), "UpToDate")?.message;
   await expect.poll(due, patience).toMatch(/is due in the maintenance window .* opens at 20/);
   await run("kinds approve Store --now");
-  expect(await releases()).toBe("222 211 222");
-  cluster.clock.advance(Date.parse(`${await due()}`.slice(-20)) - cluster.clock.now().getTime());
   await expect.poll(releases, patience).toBe("222 222 222");
 });
 

@@ -8,7 +8,7 @@ import type { Code, KindName } from "./kinds.ts";
 import { type Move, namespaces, Platform, treeOf } from "./platform.ts";
 
 const { SLIPWAY_LONG, SLIPWAY_RUNS, SLIPWAY_SEED } = process.env;
-const count = Number(SLIPWAY_RUNS ?? (SLIPWAY_LONG === undefined ? 4 : 200));
+const count = Number(SLIPWAY_RUNS ?? (SLIPWAY_LONG === undefined ? 2 : 200));
 const seeds = Array.from({ length: count }, (_, index) => Number(SLIPWAY_SEED || 1) + index);
 const linked = ["Store", "Front", "Shop"] as const;
 const stages = [

@@ -1,5 +1,5 @@
 /** Prints what the operations on kinds report. */
-import { prepareReturn, printable, type WaitOptions } from "@slipway/kinds/operations";
+import { countInstances, prepareReturn, printable, type WaitOptions } from "@slipway/kinds/operations";
 import type { Compiled, KubeClient } from "@slipway/objects";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
@@ -54,6 +54,6 @@ export function printingCounts(kind: string, { server, stderr }: CliHost): (done
     if (nowMs - lastMs < pauseMs) return;
     [lastMs, pauseMs] = [nowMs, Math.min(pauseMs * 2, 60_000)];
     const step = done === 0 ? "reading" : `checked ${done} of`;
-    stderr.write(`${printable(kind)}: ${step} ${total} instances\n`);
+    stderr.write(`${printable(kind)}: ${step} ${countInstances(total)}\n`);
   };
 }

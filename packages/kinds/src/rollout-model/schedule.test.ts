@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { calendarOf } from "./calendar.ts";
-import { dueTimes } from "./forecast.ts";
+import { dueTimes, findUnprovable } from "./forecast.ts";
 import { nextApproval } from "./gate-status.ts";
 import type { RolloutInstance } from "./instance.ts";
 import { nextStep } from "./next-step.ts";
@@ -169,4 +169,15 @@ test("an instance says when it is due", () => {
     "a-shut/1": "The update is due in the maintenance window of Namespace a-shut, which opens at 2027-01-02T02:00:00Z",
     "c/1": "The update is due in stage 3, after an approval",
   });
+});
+
+test.for([
+  ["paused", "a/1 paused, b/1", 1],
+  ["down", "a/1 down, b/1", 1],
+  ["left unchanged", "a/1 same, b/1", 1],
+  ["able to prove it", "a/1 paused, a/2, b/1", 0],
+  ["absent", "b/1", 0],
+  ["followed by no stage that it changes", "a/1 paused, b/1 same", 0],
+] as const)("the plan warns of a stage that proves nothing: its instances are %s", ([, instances, warnings]) => {
+  expect(findUnprovable(given(instances).rollout)).toEqual(Array(warnings).fill(expect.stringContaining("stage 1")));
 });

@@ -1,0 +1,26 @@
+import { expect, test } from "vitest";
+import { approvalsOfOthers, covers, haste, reviseApprovals, withApproval } from "./approvals.ts";
+
+const own = { revision: "shop-2" };
+const stage = "tier in (a, b)";
+
+test.for([
+  ["a kind alone", [], "shop-2", true],
+  ["its own revision among others", ["shop-2", "store-2"], "shop-2", true],
+  ["a nested kind's revision", ["store-2"], "store-2", true],
+  ["not its own unless it is named", ["store-2"], "shop-2", false],
+  ["no later revision", ["shop-2", "store-2"], "store-3", false],
+] as const)("an approval and --now cover %s", ([, revisions, asked, expected]) => {
+  for (const given of [stage, haste]) expect(covers(withApproval(own, given, revisions), given, asked)).toBe(expected);
+});
+
+test("an approval of an earlier release covers the revisions that went out with its own, and no successor", () => {
+  const first = reviseApprovals({ ...own, approved: [stage] }, ["shop-2", "store-2"], ["store-2"]);
+  expect(covers(first, stage, "store-2")).toBe(true);
+  const second = reviseApprovals(first, ["shop-2", "store-3"], ["store-3"]);
+  expect(["shop-2", "store-2", "store-3"].map((each) => covers(second, stage, each))).toEqual([true, false, false]);
+});
+
+test("only the entries for other kinds outlast a revision", () => {
+  expect(approvalsOfOthers(withApproval(own, "*", ["shop-2", "store-2"]))).toEqual(["* for store-2"]);
+});
