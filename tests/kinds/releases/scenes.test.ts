@@ -302,6 +302,36 @@ describe("stages", () => {
     expect(await after(platform, advised(platform, "Shop", "resume"))).toBe("111 111 111");
   });
 
+  test("a pause of the root's kind holds its trees, and no instance that was ordered directly", async () => {
+    await using platform = await start();
+    await platform.order("bank/own", {}, "Store");
+    await after(platform, platform.run("pause Shop"));
+    expect(await after(platform, platform.publish({ Store: 1 }))).toBe("000 000 000");
+    expect(platform.releases("bank/own")).toBe("1");
+    expect(await after(platform, advised(platform, "Store", "resume"))).toBe("100 100 100");
+  });
+
+  test("the return of one kind takes no new revision of another past an approval", async () => {
+    await using platform = await start({ Shop: staged });
+    await after(platform, platform.publish({ Shop: 1 }));
+    await platform.run("approve Shop");
+    await platform.time.pass(1_000);
+    await after(platform, platform.publish({ Store: 2, Shop: 0 }));
+    expect(platform.moves.some(({ tree, code }) => tree === "bank/b" && code.release === 1)).toBe(true);
+    expect(platform.releases("lab/a", "bank/c")).toBe("200 000");
+  });
+
+  test("an approval on the root outlasts a new leader that reads the inner kind last", async () => {
+    await using platform = await start({ Shop: staged });
+    await platform.time.during(platform.setWindow("bank", 5));
+    await after(platform, platform.order("free/d"));
+    await after(platform, platform.publish({ Store: 1 }));
+    await after(platform, platform.run("approve Shop"));
+    platform.controller.lag("Store", 10_000);
+    platform.controller.start();
+    expect(await after(platform, platform.time.pass(300_000))).toBe("100 100 100");
+  });
+
   test("a release is stable only as a whole", async () => {
     await using platform = await start({ Shop: staged }, ["lab/a"]);
     await after(platform, platform.order("bank/b", { stores: 0 }));

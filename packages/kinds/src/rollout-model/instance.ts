@@ -65,7 +65,7 @@ export interface Place {
   /** Trees take their turns in this order. */
   readonly rank: number;
   readonly approvals: readonly AwaitedApproval[];
-  /** The other release that the tree waits for. */
+  /** The other release or the pause that the tree waits for. */
   readonly after?: RolloutGate | undefined;
   /** Whether the tree is down, or has not got all of the release. */
   readonly cannotProve?: boolean | undefined;

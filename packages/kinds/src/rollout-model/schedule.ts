@@ -227,8 +227,9 @@ function gateOfWaiting(rollout: KindRollout, waiting: readonly RolloutInstance[]
 }
 
 function adviseHaste(rollout: KindRollout): string {
-  const approves = findLagging(rollout).some((each) => lacksApproval(each, rollout));
-  return `To go on at once${approves ? ", which also counts as an approval" : ""}: slipway kinds approve ${targetOf(rollout)} --now`;
+  const waiting = findLagging(rollout).filter((each) => lacksApproval(each, rollout));
+  const note = waiting.length > 0 ? ", which also counts as an approval" : "";
+  return `To go on at once${note}: slipway kinds approve ${approverOf(rollout, waiting)} --now`;
 }
 
 /** 0 for a window that cannot be read, so that it is named first. */

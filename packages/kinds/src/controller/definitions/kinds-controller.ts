@@ -159,7 +159,8 @@ export class KindsController implements AsyncDisposable {
     for (const { accepted: definition, blocker, runner } of admissions) {
       const kind = runner?.controller.kind;
       const isLoading =
-        kind !== undefined && !(kind.failure === undefined ? kind.isComplete : kind.instances.isComplete);
+        kind !== undefined &&
+        (kind.isForbidden ? !kind.instances.isComplete : !kind.isComplete || kind.failure !== undefined);
       if (isLoading || blocker?.state === "reconciling")
         unread = reconciling("Waiting", `reading the instances of ${definition.spec.kind}`);
       if (runner === undefined || isLoading) continue;

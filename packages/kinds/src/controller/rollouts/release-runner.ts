@@ -65,8 +65,9 @@ export class ReleaseRunner {
         return { definition, refusal, affected: rollouts.effects.affected, rollout: { ...rollout, status } };
       },
     );
-    const isLinked = kinds.length > 1 || occasion.unread !== undefined;
-    if (isLinked || kinds.some(({ rollout }) => KindRollouts.needsAll(rollout))) {
+    // The notes must not forget a kind that is still being read.
+    const isLinked = kinds.length > 1 && occasion.unread === undefined;
+    if (isLinked || occasion.unread || kinds.some(({ rollout }) => KindRollouts.needsAll(rollout))) {
       kinds = kinds.map((kind) => this.#widen(kind, occasion));
       const waiting = this.#awaitCaches(kinds, occasion);
       if (waiting !== undefined) return waiting;
@@ -78,6 +79,7 @@ export class ReleaseRunner {
     const results = new Map<string, StepResult>();
     for (const name of participants.keys())
       if (!results.has(name)) kinds = await this.#stepRelease(name, kinds, results, occasion);
+    if (occasion.unread !== undefined) return results;
     const trees = isLinked ? treesOf(this.#around(kinds, occasion)) : undefined;
     for (const [name, { rollouts }] of participants) rollouts.controller.trees = trees?.(name);
     return results;

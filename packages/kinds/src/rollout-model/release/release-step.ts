@@ -8,6 +8,7 @@ import { nextTurn, pausedGate, type Turn, urgentStage } from "../schedule.ts";
 import type { PlannedWave } from "../waves.ts";
 import type { LinkedKind } from "./releases.ts";
 import type { Standings } from "./standing.ts";
+import type { Member, Tree } from "./trees.ts";
 import { chooseTrees, nextWaves, type Rollouts } from "./turns.ts";
 
 export interface ReleaseStep {
@@ -145,7 +146,12 @@ function begin(
   );
   const [{ stage } = { stage: Infinity }] = offered.values();
   const trees = chooseTrees(due, stage === urgentStage, rollouts, standings);
-  const waves = nextWaves(trees, (tree) => standings.of(tree).lagging, rollouts, standings);
+  const pendingIn = (tree: Tree): readonly Member[] => {
+    const { state, lagging } = standings.of(tree);
+    const isWhole = stage !== urgentStage || state === "Broken";
+    return isWhole ? lagging : lagging.filter((each) => due.get(standings.kindOf(each))?.has(each.instance.key));
+  };
+  const waves = nextWaves(trees, pendingIn, rollouts, standings);
   if (waves.size === 0) return undefined;
   const steps = [...rollouts].map(([kind, rollout]): [LinkedKind, Progress] => {
     const { tried, ...notes } = notesAt(stage, proposals.get(kind), standings);

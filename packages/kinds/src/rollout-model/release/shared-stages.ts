@@ -67,7 +67,9 @@ export class SharedStages {
     const settings = {
       ...own,
       stages: this.#declares ? this.stages : undefined,
-      minReadySeconds: Math.max(...(judgesTree ? all : [own]).map(({ minReadySeconds = 0 }) => minReadySeconds)),
+      minReadySeconds: Math.max(
+        ...(judgesTree && !kind.rollout.isSaved ? all : [own]).map(({ minReadySeconds = 0 }) => minReadySeconds),
+      ),
       progressDeadlineSeconds: Math.max(...all.map(progressDeadlineSecondsOf)),
     };
     const isCovered = ({ rollout: { status } }: LinkedKind): boolean =>

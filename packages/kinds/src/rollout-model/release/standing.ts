@@ -44,7 +44,7 @@ interface TreeStanding {
   readonly following: readonly Member[];
   /** The outermost member or ancestor that is not ready. */
   readonly down: RolloutInstance | undefined;
-  /** The other release that it waits for. */
+  /** The other release or the pause that it waits for. */
   readonly after: RolloutGate | undefined;
 }
 
@@ -123,25 +123,30 @@ export class Standings {
     const outside = tree[0].ancestors.toReversed();
     const down = [...outside, ...tree].find(({ instance }) => instance.isActive && !instance.isReady)?.instance;
     const state = down === undefined ? "Ready" : this.#stateOfUnready(tree);
-    // A wave that an earlier release of Slipway has begun may be ahead of the other kinds' stages.
-    const mayFollow = (member: Member): boolean =>
-      this.stages.stages.length === 1 || stage < (this.kindOf(member).rollout.status.stage ?? 0);
-    const isOpen = (): boolean => lagging.every(mayFollow) && this.stages.awaitedBy(lagging).length === 0;
-    const isUrgent = state === "Broken" || this.#begun(tree) === "Broken" || this.#isExempt();
-    const following = this.turn.has(tree) && (isUrgent || isOpen()) ? lagging : [];
-    return {
-      state,
-      stage,
-      lagging,
-      following,
-      down,
-      after: lagging.length === 0 ? undefined : this.#findEarlier(tree, lagging),
-    };
+    const following = this.turn.has(tree) ? this.#followersOf(tree, lagging, state, stage) : [];
+    const after = lagging.length === 0 ? undefined : (this.#findPause(lagging) ?? this.#findEarlier(tree, lagging));
+    return { state, stage, lagging, following, down, after };
   }
 
-  /** A save and a return to the stable revision wait for no gate. */
-  #isExempt(): boolean {
-    return this.#moving.every(({ rollout }) => rollout.isSaved || rollout.status.isReturn);
+  #followersOf(tree: Tree, lagging: readonly Member[], state: TreeStanding["state"], stage: number): readonly Member[] {
+    if (state === "Broken" || this.#begun(tree) === "Broken") return lagging;
+    const isExempt = (member: Member): boolean => waitsAtNoGate(this.kindOf(member));
+    if (tree.every((each) => !this.#inWave.has(each) || isExempt(each))) return lagging.filter(isExempt);
+    // A wave that an earlier release of Slipway has begun may be ahead of the other kinds' stages.
+    const isReached = (member: Member): boolean =>
+      this.stages.stages.length === 1 || stage < (this.kindOf(member).rollout.status.stage ?? 0);
+    return lagging.every(isReached) && this.stages.awaitedBy(lagging).length === 0 ? lagging : [];
+  }
+
+  /** A nested instance follows the pause of its ancestors' kinds, even if those have no new revision. */
+  #findPause(lagging: readonly Member[]): RolloutGate | undefined {
+    const paused = lagging
+      .flatMap(({ ancestors }) => ancestors.map((each) => this.kindOf(each)))
+      .find(({ rollout }) => rollout.status.paused !== undefined && !rollout.isWithdrawn);
+    if (paused === undefined) return undefined;
+    const { kind } = paused.rollout;
+    const message = `the rollouts of ${kind} are paused, and so are those of what it nests. To go on: slipway kinds resume ${kind}`;
+    return { reason: "Paused", message, kind: nameOf(paused.definition) };
   }
 
   #stateOfUnready(tree: Tree): TreeStanding["state"] {
@@ -238,6 +243,11 @@ export class Standings {
   #waveOf(kind: LinkedKind): readonly Member[] {
     return (kind.rollout.status.wave ?? []).flatMap((key) => this.memberOf(kind, key) ?? []);
   }
+}
+
+/** Whether the revision is a save, or the return to the stable one. */
+function waitsAtNoGate({ rollout }: LinkedKind): boolean {
+  return rollout.isSaved === true || rollout.status.isReturn === true;
 }
 
 function isMoving({ rollout: { status, isWithdrawn }, refusal }: LinkedKind): boolean {
