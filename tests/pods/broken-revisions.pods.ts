@@ -64,4 +64,23 @@ describe.for([
       expect((await answers.seen()).b).toEqual(["good"]);
     },
   );
+
+  if (!hasPods) return;
+  test.concurrent("a wrong address from a nested kind reaches one site of three", async (context) => {
+    const { expect } = context;
+    const scene = await openScene(context, "site");
+    const sites = ["a", "b", "c"];
+    expectSuccess(await scene.publish({ image: images.web, port: 8080 }));
+    await scene.order(sites);
+    const answers = await scene.call(sites);
+
+    const { code, output } = await scene.publish({ image: images.web, port: 8081 });
+    expect(code, output).toBe(1);
+    expect(output).toContain("RolloutStopped");
+    expect(await answers.latest()).toEqual({ a: "down", b: "v1", c: "v1" });
+
+    expectSuccess(await scene.slipway("kinds", "undo", scene.kind.replace("apps", "databases")));
+    await expect.poll(answers.latest).toEqual({ a: "v1", b: "v1", c: "v1" });
+    expect(await answers.seen()).toEqual({ a: ["v1", "down"], b: ["v1"], c: ["v1"] });
+  });
 });

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, type TestContext } from "vitest";
 import { images, ProgramFailedError, runProgram } from "../../testbed/src/index.ts";
 import { type KindFolder, kindFolder } from "../support/kind-folder.ts";
@@ -20,7 +20,8 @@ export function expectSuccess({ code, output }: Outcome): void {
 
 /**
  * Gives a file a cluster with the packed controller in pods. The result opens a scene for one test, whose module is a file
- * in `kinds/` that defines the kind `App` in `pods.example/v1`. Scenes share nothing, so their tests may be concurrent.
+ * in `kinds/` that defines the kind `App` in `pods.example/v1`, or a folder that also has the kinds that `App` nests.
+ * Scenes share nothing, so their tests may be concurrent.
  */
 export function usePods(open = openCluster): (test: TestContext, module: string) => Promise<Scene> {
   const folder = kindFolder();
@@ -49,7 +50,7 @@ function runSlipway({ kubeconfig }: PodCluster, args: readonly string[]): Promis
   return runProgram(process.execPath, [bin, ...args], { env: { KUBECONFIG: kubeconfig, NO_COLOR: "1" } });
 }
 
-/** One kind in an API group of its own, and a namespace for its instances. */
+/** One kind, with those that it nests, in an API group of its own, and a namespace for its instances. */
 class Scene {
   readonly namespace = `pods-${randomUUID().slice(0, 8)}`;
   readonly #group = `${this.namespace}.example`;
@@ -62,8 +63,15 @@ class Scene {
   constructor(cluster: PodCluster, folder: KindFolder, module: string) {
     this.#cluster = cluster;
     this.#folder = folder;
-    const source = readFileSync(resolve(import.meta.dirname, "kinds", module), "utf8");
-    this.#module = folder.write(`${this.namespace}/app.ts`, source.replaceAll("pods.example", this.#group));
+    const kinds = resolve(import.meta.dirname, "kinds");
+    const files = module.endsWith(".ts")
+      ? [module]
+      : readdirSync(join(kinds, module)).map((file) => join(module, file));
+    for (const file of files) {
+      const source = readFileSync(join(kinds, file), "utf8");
+      folder.write(join(this.namespace, file), source.replaceAll("pods.example", this.#group));
+    }
+    this.#module = join(folder.path, this.namespace, module);
   }
 
   /** Runs kubectl in the scene's namespace, and rejects if it fails. */
@@ -136,6 +144,8 @@ class Scene {
     await this.kubectl("delete", "namespace", this.namespace, ...flags);
     if (namedContext === undefined) return;
     expectSuccess(await this.slipway("delete", "--set", this.namespace, "--yes"));
-    await this.kubectl("delete", "crd", this.kind, ...flags);
+    const crds = (await this.kubectl("get", "crds", "-o=name")).split("\n");
+    for (const crd of crds.filter((name) => name.endsWith(`.${this.#group}`)))
+      await this.kubectl("delete", crd, ...flags);
   }
 }
