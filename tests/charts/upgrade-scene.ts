@@ -89,10 +89,11 @@ export async function upgradeScene(
     upgrade: (...lines: string[]) => publish(lines, "True Ready"),
     refusal: (...lines: string[]) => publish(lines, "False RevisionRejected, stalled"),
     /** Resolves to why not all instances have returned. */
-    undo: async () =>
-      (await undoKind(kind.ref.name, { client, signal: stop.signal, now: () => new Date(), onProgress() {} })).follow(
-        patience.timeout,
-      ),
+    async undo() {
+      const options = { client, signal: stop.signal, now: () => new Date(), onProgress() {} };
+      const [change] = await undoKind(kind.ref.name, {}, options);
+      return change?.follow(patience.timeout);
+    },
     /** Expects the image and the claims of each server's pod. */
     runs: (...pods: string[]) => expect.poll(servers, patience).toEqual(pods),
     uids: async (of: GroupVersionKind) =>

@@ -5,7 +5,7 @@ import { createValue, type JsonObject } from "@slipway/objects";
 import { kindFolder } from "../../support/kind-folder.ts";
 import type { Live } from "../live.ts";
 
-export const kindNames = ["Store", "Front", "Shop", "Mall"] as const;
+const kindNames = ["Store", "Front", "Shop", "Mall"] as const;
 export type KindName = (typeof kindNames)[number];
 
 /** What a revision does. */
@@ -20,7 +20,7 @@ export interface Code {
 }
 
 export const brokenImage = "broken";
-export const progressDeadlineSeconds = 30;
+const progressDeadlineSeconds = 30;
 
 const open = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
 const creates = {
@@ -46,7 +46,7 @@ for (const kind of kindNames) {
 export const rolesOf = (kind: KindName) => built.get(kind)?.slice(0, -1) ?? [];
 
 export function definitionOf(kind: KindName, code: Code, rollout: object): Live {
-  const { spec, ...rest }: Live = built.get(kind)?.at(-1) ?? {};
+  const { spec, ...rest } = (built.get(kind) as Live[]).at(-1) as Live;
   return {
     ...rest,
     spec: { ...spec, format: 4, config: { kind, ...code }, rollout: { progressDeadlineSeconds, ...rollout } },

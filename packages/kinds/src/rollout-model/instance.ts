@@ -59,7 +59,7 @@ export interface RolloutInstance {
 }
 
 /** Where a release puts the tree of an instance. */
-export interface Place {
+interface Place {
   /** An index into the stages of the release. */
   readonly stage: number;
   /** Trees take their turns in this order. */

@@ -42,7 +42,7 @@ interface Done extends Judged {
   readonly actions: ActionReport;
 }
 
-/** Each step takes what the earlier ones have returned, so the types keep their order. */
+/** A step takes the results that it builds on, so the types keep that order. The order of deletion is stored before any child is written. */
 export async function runSteps(context: PassContext): Promise<StepResults> {
   const { rendered, secrets, writer, kind } = context;
   const plan = await planPass(context);
