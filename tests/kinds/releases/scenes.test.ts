@@ -185,6 +185,65 @@ describe("a bad release", () => {
   });
 });
 
+describe("a bad release reaches no second tenant", () => {
+  const three = { stages: [lab, { namespaceSelector: "tier=bank", approval: true }, { approval: true }] };
+  const spread = ["lab/a", "bank/b", "free/c"];
+  const misleads = { release: 2, flaw: "misleads" } as const;
+
+  test("if their shared root is down already for a third", async () => {
+    await using platform = await start({ Mall: {} }, []);
+    await after(platform, platform.order("m", { namespaces: ["lab", "bank", "free"] }, "Mall"));
+    await after(platform, platform.order("free/mfree", { isBroken: true }));
+    await after(platform, platform.publish({ Store: misleads }));
+    expect([platform.down, platform.says("Store")]).toEqual([
+      ["bank/mbank", "free/mfree"],
+      expect.stringContaining("which nests it"),
+    ]);
+  });
+
+  test("with the return of another kind", async () => {
+    await using platform = await start({ Shop: three }, spread);
+    await after(platform, platform.publish({ Shop: 1 }));
+    await after(platform, platform.run("approve Shop"));
+    await after(platform, platform.publish({ Store: misleads, Shop: 0 }, 500));
+    expect([platform.releases("bank/b"), platform.down]).toEqual(["000", ["lab/a"]]);
+  });
+
+  test("through an instance that a tree gains", async () => {
+    await using platform = await start({ Shop: three }, spread);
+    await after(platform, platform.publish({ Store: 1, Shop: 1 }));
+    await after(platform, platform.run("approve Shop"));
+    await after(platform, platform.publish({ Store: misleads }));
+    await after(platform, platform.order("bank/b", { stores: 2 }));
+    expect(platform.down).toEqual(["lab/a"]);
+  });
+
+  test("and its undo spares a kind that has returned to its stable revision", async () => {
+    await using platform = await start();
+    await after(platform, platform.publish({ Shop: 5 }));
+    await after(platform, platform.publish({ Store: { release: 6, flaw: "crashes" }, Shop: 6 }));
+    await after(platform, platform.publish({ Shop: 5 }));
+    expect(await after(platform, platform.run("undo Store --release"))).toBe("005 005 005");
+  });
+
+  test("and stops no earlier release that still waits for a window", async () => {
+    await using platform = await start({}, spread);
+    await platform.time.during(platform.setWindow("bank", 10));
+    for (const codes of [{ Store: 1 }, { Shop: 2 }, { Store: { release: 3, flaw: "crashes" } }] as const)
+      await after(platform, platform.publish(codes));
+    await after(platform, platform.run("undo Store"));
+    expect(platform.says("Shop")).toContain("waits for the rollout of the nested kind Store, which is withdrawn");
+  });
+
+  test("and --skip names a tree by its root, which has no new revision", async () => {
+    await using platform = await start({}, []);
+    await after(platform, platform.order("bank/b", { stores: 2 }));
+    await after(platform, platform.publish({ Store: misleads }));
+    await after(platform, platform.run("resume Store --release --skip bank/b"));
+    expect([platform.releases("bank/b"), platform.down]).toEqual(["0000", []]);
+  });
+});
+
 describe("a tree that is not to blame", () => {
   test("goes last if it was down already, and holds up nothing", async () => {
     await using platform = await start();

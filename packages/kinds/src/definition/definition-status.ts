@@ -91,8 +91,10 @@ export interface ReleaseNote extends JsonObject {
   readonly revisions: readonly string[];
   /** The definitions of the nested kinds whose earlier releases are still under way. */
   readonly after?: readonly string[] | undefined;
-  /** Whether the revision has done nothing yet but go to broken trees, for which it waits for no other kind. */
+  /** Whether the revision may be a fix: it has gone to no working tree yet. For broken ones, it waits for no other kind. */
   readonly isFix?: boolean | undefined;
+  /** Whether the stable revision was published again. No command on a release covers it, because it did not go out with that. */
+  readonly isReturn?: boolean | undefined;
 }
 
 export interface RolloutGate extends JsonObject {
@@ -121,6 +123,10 @@ export function statusOf(definition: KubernetesObject | undefined): DefinitionSt
 
 /** On a definition: the revisions that `slipway kinds undo` has withdrawn, separated by commas. */
 export const withdrawnAnnotation = "slipway/withdrawn";
+
+export function isLatestWithdrawn(definition: KubernetesObject): boolean {
+  return withdrawnOf(definition).includes(statusOf(definition).revision ?? "");
+}
 
 export function withdrawnOf({ metadata }: KubernetesObject): readonly string[] {
   return metadata.annotations?.[withdrawnAnnotation]?.split(",").filter(Boolean) ?? [];

@@ -1,6 +1,6 @@
 /** Approving and pausing the rollout of a kind that a user has named, or its whole release. */
 import { SlipwayError } from "@slipway/objects";
-import { statusOf, withdrawnOf } from "../definition/definition-status.ts";
+import { isLatestWithdrawn, statusOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { lastCompleted } from "../rollout-model/assignment.ts";
 import { nextApproval } from "../rollout-model/gate-status.ts";
@@ -88,12 +88,8 @@ function isStable(definition: KindDefinition): boolean {
   return lastCompleted(definition) === statusOf(definition).revision;
 }
 
-function isWithdrawn(definition: KindDefinition): boolean {
-  return withdrawnOf(definition).includes(statusOf(definition).revision ?? "");
-}
-
 function isOpen(definition: KindDefinition): boolean {
-  return !isWithdrawn(definition) && (!isStable(definition) || statusOf(definition).rollout?.gate !== undefined);
+  return !isLatestWithdrawn(definition) && (!isStable(definition) || statusOf(definition).rollout?.gate !== undefined);
 }
 
 /** Resolves to the kinds that are paused, the named one first. */
@@ -103,7 +99,7 @@ export async function pauseKind(
   { client, signal }: Pick<WaitOptions, "client" | "signal">,
 ): Promise<readonly string[]> {
   const { definition, release } = await findRelease(name, scope, client, signal);
-  const paused = [definition, ...release.filter((each) => each !== definition && !isWithdrawn(each))];
+  const paused = [definition, ...release.filter((each) => each !== definition && !isLatestWithdrawn(each))];
   for (const each of paused)
     await changeDefinition(nameOf(each), client, signal, (found) => pauseRollout(found, client, { signal }));
   return paused.map(({ spec }) => spec.kind);

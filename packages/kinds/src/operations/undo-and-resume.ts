@@ -1,12 +1,13 @@
 /** Undoing and resuming the rollout of a kind that a user has named, or its whole release. */
 import { SlipwayError } from "@slipway/objects";
-import { statusOf, withdrawnOf } from "../definition/definition-status.ts";
+import { isLatestWithdrawn, statusOf, withdrawnOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
 import { lastCompleted } from "../rollout-model/assignment.ts";
 import { rolloutInstanceOf } from "../rollout-model/instance.ts";
 import { nameOf } from "../rollout-model/links.ts";
 import { resumableRollout } from "../rollout-model/phase.ts";
+import { forestOf } from "../rollout-model/release/trees.ts";
 import { withdrawnAfterUndo } from "../rollout-model/return.ts";
 import type { WaitOptions } from "./await-controller.ts";
 import { resumeRollout, undoRollout } from "./change-rollout.ts";
@@ -14,7 +15,7 @@ import { instanceKindOf } from "./definitions.ts";
 import { changeDefinition, findRelease, type Scope } from "./find-definition.ts";
 import { followAncestors, followReturn, revisionNameOf } from "./follow-return.ts";
 import { followRollout } from "./follow-rollout.ts";
-import { keyOf } from "./watch-until.ts";
+import { readLinked } from "./read-linked.ts";
 
 export interface RolloutChange {
   /** Of the definition. */
@@ -75,10 +76,9 @@ export async function resumeKind(
   options: Omit<WaitOptions, "timeoutMs">,
 ): Promise<readonly RolloutChange[]> {
   const { client, signal } = options;
-  const { definition, release } = await findRelease(name, scope, client, signal);
-  const isWithdrawn = (each: KindDefinition): boolean => withdrawnOf(each).includes(revisionNameOf(each));
-  const kinds = release.filter((each) => isWithdrawn(definition) || !isWithdrawn(each));
-  const skips = await assignSkips(skip, kinds, options);
+  const { definition, linked, release } = await findRelease(name, scope, client, signal);
+  const kinds = release.filter((each) => isLatestWithdrawn(definition) || !isLatestWithdrawn(each));
+  const skips = await assignSkips(skip, scope.release ? linked : kinds, options);
   const standing = kinds.filter((each) => resumableRollout(each, skips.get(each) ?? []) !== undefined);
   // A kind that another's stop has halted goes on with that one.
   const isLed = (each: KindDefinition): boolean =>
@@ -98,23 +98,25 @@ export async function resumeKind(
   }));
 }
 
-/** By kind, the keys in `skip` that it has. Instances of one tree often share a name, and the outermost one is meant. */
+/** By kind, the instances in the trees that `skip` names. Instances of one tree often share a name, and the outermost one is meant. */
 async function assignSkips(
   skip: readonly string[],
   kinds: readonly KindDefinition[],
   { client, signal }: Pick<WaitOptions, "client" | "signal">,
 ): Promise<ReadonlyMap<KindDefinition, readonly string[]>> {
-  const [skips, known] = [new Map<KindDefinition, readonly string[]>(), new Set<string>()];
-  for (const each of skip.length === 0 ? [] : kinds.toReversed()) {
-    const keys = (await client.listMetadata(await instanceKindOf(each, client, signal), { signal })).items.map(keyOf);
-    skips.set(
-      each,
-      skip.filter((key) => keys.includes(key) && !known.has(key)),
-    );
-    for (const key of keys) known.add(key);
-  }
-  const unknown = skip.find((key) => !known.has(key));
-  if (unknown === undefined) return skips;
-  const fact = `there is no such ${kinds.map(({ spec }) => spec.kind).join(" or ")}. The instances are: ${listSome([...known], ", ", 5) || "none"}.`;
-  throw new SlipwayError(`--skip ${unknown}: ${fact}`, { code: "USAGE" });
+  const forest = forestOf(skip.length === 0 ? [] : await readLinked(kinds, client, signal));
+  const all = [...forest.values()].flatMap((members) => [...members.values()]);
+  const members = skip.flatMap((key) => {
+    const named = all.find(({ instance }) => instance.key === key);
+    if (named !== undefined) return named.tree;
+    const known = listSome([...new Set(all.map(({ instance }) => instance.key))], ", ", 5) || "none";
+    const fact = `there is no such ${kinds.map(({ spec }) => spec.kind).join(" or ")}. The instances are: ${known}.`;
+    throw new SlipwayError(`--skip ${key}: ${fact}`, { code: "USAGE" });
+  });
+  return new Map(
+    kinds.map((kind) => [
+      kind,
+      members.flatMap(({ definition, instance }) => (definition === kind ? instance.key : [])),
+    ]),
+  );
 }

@@ -38,6 +38,8 @@ export interface TreeNote extends JsonObject {
   readonly was?: "Ready" | "Down" | "Broken" | undefined;
   /** The uid and the generation of the outermost ancestor at that time. */
   readonly root?: string | undefined;
+  /** How many of the nearest ancestors have to stay ready. The others were down already. @default all */
+  readonly judges?: number | undefined;
   /** The state that the change had at first. */
   readonly state?: RevisionChange["state"] | undefined;
   /** With `Broken`: the stable revision, and since when the root had been down, in milliseconds since 1970. */

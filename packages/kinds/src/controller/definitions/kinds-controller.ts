@@ -161,8 +161,14 @@ export class KindsController implements AsyncDisposable {
       const isLoading =
         kind !== undefined &&
         (kind.isForbidden ? !kind.instances.isComplete : !kind.isComplete || kind.failure !== undefined);
-      if (isLoading || blocker?.state === "reconciling")
-        unread = reconciling("Waiting", `reading the instances of ${definition.spec.kind}`);
+      if (isLoading || blocker?.state === "reconciling") {
+        const { message } = blocker?.state === "reconciling" ? blocker : describeWatches(kind);
+        const { kind: name } = definition.spec;
+        unread = reconciling(
+          "Waiting",
+          `the linked kind ${name}: ${message}. To see why: slipway kinds status ${name}`,
+        );
+      }
       if (runner === undefined || isLoading) continue;
       const refusal = blocker?.removesUsedField
         ? "field"

@@ -9,7 +9,7 @@ import { calendarOf, type FindNamespace } from "../../rollout-model/calendar.ts"
 import { findUnprovable, type PlannedStage, planStages } from "../../rollout-model/forecast.ts";
 import { linkedWith, linkKinds, nameOf, nests } from "../../rollout-model/links.ts";
 import { type KindRollout, rolloutOf, targetOf } from "../../rollout-model/phase.ts";
-import { describeOrder } from "../../rollout-model/release/order.ts";
+import { describeOrder } from "../../rollout-model/release/describe-order.ts";
 import { type LinkedKind, noteReleases } from "../../rollout-model/release/releases.ts";
 import { Standings, surroundingsOf, withLeftOut } from "../../rollout-model/release/standing.ts";
 import { releasesOf, takesPart } from "../../rollout-model/release/survey.ts";
@@ -90,6 +90,8 @@ export async function previewRelease(
   return { ordered, schedules, notes };
 }
 
+const arrivals = { first: { open: 0 }, rest: { open: 0 } } as const;
+
 /** The kind as the controller would see it just after the publication, without its instances. */
 function asPublished(
   next: KindDefinition,
@@ -110,7 +112,7 @@ function asPublished(
   const calendar = calendarOf(settings, find, now.getTime());
   // A kind that retires a field goes out with the rest, after those that set the field.
   const isFirst = published.some((each) => each.preview.followsOuter && nests(next, each.definition));
-  const arrival = revision === statusOf(present).revision ? undefined : isFirst;
+  const arrival = revision === statusOf(present).revision ? undefined : arrivals[isFirst ? "first" : "rest"];
   return {
     definition: definition as KindDefinition,
     arrival,

@@ -1,13 +1,14 @@
 import { pause } from "@slipway/objects/cluster";
 import { statusOf } from "../../definition/definition-status.ts";
 import { nameOf } from "../../rollout-model/links.ts";
-import { isFresh, isPutOff, isUnderWay, type LinkedKind, sameReleaseMs } from "../../rollout-model/release/releases.ts";
-
-/** The revisions that have arrived together. */
-export interface Arrival {
-  /** The number of revisions whose time for others to follow is not over. */
-  open: number;
-}
+import {
+  type Arrival,
+  findRetiring,
+  isFresh,
+  isUnderWay,
+  type LinkedKind,
+  sameReleaseMs,
+} from "../../rollout-model/release/releases.ts";
 
 /** Notes which revisions of linked kinds arrive together. A test's clock does not govern that time. */
 export class Arrivals {
@@ -27,11 +28,11 @@ export class Arrivals {
     for (const kind of kinds) {
       const [name, { status, isWithdrawn }] = [nameOf(kind.definition), kind.rollout];
       // A revision that is resumed, or has been put off, arrives anew.
-      if (isWithdrawn || isPutOff(kind, kinds)) this.#latest.delete(name);
-      if (isWithdrawn || kind.refusal || isPutOff(kind, kinds)) continue;
+      if (isWithdrawn || findRetiring(kind, kinds)) this.#latest.delete(name);
+      if (isWithdrawn || kind.refusal || findRetiring(kind, kinds)) continue;
       if (this.#latest.get(name)?.revision === status.revision) continue;
       const arrival = isNew(kind, kinds)
-        ? (kinds.map((each) => this.of(each)).find((each) => each?.open) ?? { open: 0 })
+        ? (kinds.map((each) => this.#of(each)).find((each) => each?.open) ?? { open: 0 })
         : undefined;
       this.#latest.set(name, { revision: status.revision, arrival });
       if (arrival === undefined) continue;
@@ -41,10 +42,10 @@ export class Arrivals {
         if (arrival.open === 0 && !this.#signal.aborted) this.#onEnd(name);
       });
     }
-    return kinds.map((kind) => ({ ...kind, arrival: this.of(kind) }));
+    return kinds.map((kind) => ({ ...kind, arrival: this.#of(kind) }));
   }
 
-  of({ definition, rollout }: LinkedKind): Arrival | undefined {
+  #of({ definition, rollout }: LinkedKind): Arrival | undefined {
     const found = this.#latest.get(nameOf(definition));
     return found?.revision === rollout.status.revision ? found.arrival : undefined;
   }

@@ -9,7 +9,14 @@ import { nameOf, nestedKinds } from "../../rollout-model/links.ts";
 import { isWaveMoving, type KindRollout, phaseOf } from "../../rollout-model/phase.ts";
 import { spreadDecisions } from "../../rollout-model/release/decisions.ts";
 import { isStopped } from "../../rollout-model/release/halts.ts";
-import { isFresh, type LinkedKind, noteReleases, withStatus } from "../../rollout-model/release/releases.ts";
+import {
+  isFresh,
+  isRejectedEarly,
+  type LinkedKind,
+  nestedIn,
+  noteReleases,
+  withStatus,
+} from "../../rollout-model/release/releases.ts";
 import { type Surroundings, surroundingsOf } from "../../rollout-model/release/standing.ts";
 import { type KindStep, releasesOf, type Survey, surveyRelease } from "../../rollout-model/release/survey.ts";
 import { treesOf } from "../../rollout-model/release/tree-view.ts";
@@ -75,6 +82,11 @@ export class ReleaseRunner {
     if (isLinked) {
       kinds = noteReleases(this.#arrivals.note(kinds));
       kinds = spreadDecisions(kinds, surroundingsOf(kinds).forest);
+    } else if (occasion.unread === undefined) {
+      // A kind may have lost its last link.
+      kinds = kinds.map((each) =>
+        withStatus(each, { ...each.rollout.status, waitsFor: undefined, release: undefined }),
+      );
     }
     const results = new Map<string, StepResult>();
     for (const name of participants.keys())
@@ -109,32 +121,12 @@ export class ReleaseRunner {
       const around = this.#around(kinds, occasion);
       const release =
         releasesOf(around).find((each) => each.some(({ definition }) => nameOf(definition) === name)) ?? [];
-      const isOpen = release.some((each) => this.#arrivals.of(each)?.open);
-      const isGathering =
-        isOpen &&
-        !kinds.every(({ arrival }) => arrival === kinds[0]?.arrival) &&
-        !release.some(({ rollout }) => rollout.isSaved);
-      const survey = surveyRelease(release, around, isGathering || isEarly);
-      const work = isEarly ? undefined : await this.#prepare(survey, surveyed, occasion);
-      if (work !== undefined) {
-        const [kind, status] = work;
-        // The server may not have taken up the schema of a nested kind yet.
-        isEarly =
-          isOpen &&
-          status.stopped?.reason === "RevisionRejected" &&
-          !kind.rollout.isSaved &&
-          nestedKinds(
-            kind.definition,
-            kinds.map(({ definition }) => definition),
-          ).length > 0;
-        if (isEarly)
-          kinds = kinds.map((each) =>
-            withStatus(each, {
-              ...each.rollout.status,
-              release: each.rollout.status.release && { ...each.rollout.status.release, isFix: undefined },
-            }),
-          );
-        else kinds = kinds.map((each) => this.#widen(each === kind ? withStatus(each, status) : each, occasion));
+      const survey = surveyRelease(release, around, isEarly);
+      const [kind, status] = (await this.#prepare(survey, kinds, surveyed, occasion)) ?? [];
+      if (kind !== undefined && status !== undefined) {
+        isEarly = isRejectedEarly(kind, status, kinds);
+        if (!isEarly)
+          kinds = kinds.map((each) => this.#widen(each === kind ? withStatus(each, status) : each, occasion));
         continue;
       }
       const steps = survey.decide(around.clock);
@@ -155,6 +147,7 @@ export class ReleaseRunner {
   /** Does one piece of what has to come before a decision, and returns the kind with its status after that. */
   async #prepare(
     { rollouts: all }: Survey,
+    kinds: readonly LinkedKind[],
     surveyed: Set<string>,
     occasion: Occasion,
   ): Promise<readonly [LinkedKind, RolloutStatus] | undefined> {
@@ -169,10 +162,7 @@ export class ReleaseRunner {
           kind,
           rollouts.reconsider(
             status,
-            nestedKinds(
-              definition,
-              [...occasion.participants.values()].map((each) => each.definition),
-            ),
+            nestedIn(kind, kinds).map((each) => each.definition),
           ),
         ];
       }

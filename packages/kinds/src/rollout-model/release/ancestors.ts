@@ -24,10 +24,11 @@ export function ancestorsDown(
   judges: readonly Member[],
   hasSeen: (parent: Member, child: Member) => boolean = () => true,
 ): readonly Member[] {
-  if (member.instance.change?.tree?.was === "Down") return [];
-  return judges.filter(
-    (each, index) => each.instance.isActive && !(each.instance.isReady && hasSeen(each, judges[index - 1] ?? member)),
-  );
+  return judges
+    .slice(0, member.instance.change?.tree?.judges)
+    .filter(
+      (each, index) => each.instance.isActive && !(each.instance.isReady && hasSeen(each, judges[index - 1] ?? member)),
+    );
 }
 
 /** An instance that has changed its revision, and is only as ready as its ancestors. */

@@ -1,9 +1,11 @@
 /** What a person has decided about one instance holds for its tree, and so does the revision that the tree has got. */
-import { covers } from "../approvals.ts";
-import { idOf as idOfStage, openCalendar, stagesOf } from "../calendar.ts";
+import { idOf } from "../calendar.ts";
 import { nameOf } from "../links.ts";
+import { isStopped } from "./halts.ts";
 import { groupReleases, isUnderWay, type LinkedKind, withStatus } from "./releases.ts";
-import { type Forest, idOf, type Tree } from "./trees.ts";
+import { SharedStages } from "./shared-stages.ts";
+import type { Surroundings } from "./standing.ts";
+import { type Forest, instanceIdIn, type Member } from "./trees.ts";
 
 /** Excuses the members that have moved in the tree of an excused instance. A release of several kinds skips whole trees. */
 export function spreadDecisions(kinds: readonly LinkedKind[], forest: () => Forest): readonly LinkedKind[] {
@@ -35,34 +37,46 @@ export function spreadDecisions(kinds: readonly LinkedKind[], forest: () => Fore
   });
 }
 
-/** Whether a new instance of `kind` gets its latest revision: its tree has moved, and its own stages allow that. */
+/** Whether a new instance of `kind` gets its latest revision: its tree has moved, and the stages allow that. */
 export function followsTree(
   kind: LinkedKind,
   parentId: string,
   namespace: string,
-  kinds: readonly LinkedKind[],
-  forest: () => Forest,
+  { kinds, forest }: Surroundings,
 ): boolean {
-  const { settings, status, calendar = openCalendar } = kind.rollout;
-  if (!isUnderWay(kind) || settings.hold?.includes(namespace) || status.stopped?.reason === "RevisionRejected")
-    return false;
-  const index = calendar.stageOf(namespace);
-  const stage = stagesOf(settings)[index] ?? {};
-  const isReached = index < (status.stage ?? 1) || status.passed?.includes(idOfStage(stage));
-  if (!isReached || (stage.approval && !covers(status, idOfStage(stage), status.revision))) return false;
+  const {
+    definition,
+    rollout: { settings, status },
+  } = kind;
+  const parent =
+    isUnderWay(kind) && !settings.hold?.includes(namespace) ? findMember(parentId, namespace, forest()) : undefined;
+  if (parent === undefined) return false;
   const release =
     groupReleases(kinds)
       .find((each) => each.includes(kind))
       ?.filter(isUnderWay) ?? [];
-  return findTree(parentId, namespace, forest()).some(({ definition, instance }) => {
-    const { revision, wave, skipped } = release.find((each) => each.definition === definition)?.rollout.status ?? {};
-    return (instance.revision === revision || wave?.includes(instance.key)) && !skipped?.includes(instance.key);
+  const members = parent.tree.flatMap((member) => {
+    const { revision, wave, skipped } =
+      release.find((each) => each.definition === member.definition)?.rollout.status ?? {};
+    const { key, revision: present } = member.instance;
+    if (revision === undefined || present === "") return [];
+    return { member, hasIt: present === revision && !skipped?.includes(key), isInWave: wave?.includes(key) === true };
   });
+  const hasMoved =
+    members.some(({ isInWave }) => isInWave) || (members.length > 0 && members.every(({ hasIt }) => hasIt));
+  // A revision that has stopped its release stays in the trees that have it already.
+  if (release.some(isStopped))
+    return hasMoved && members.some(({ member, hasIt }) => hasIt && member.definition === definition);
+  const stages = new SharedStages(release, forest(), kinds);
+  const added: Member = { ...parent, definition, ancestors: [parent, ...parent.ancestors] };
+  const stage = stages.stageOf([...parent.tree, added]);
+  const isReached = stage < (status.stage ?? 1) || status.passed?.includes(idOf(stages.stages[stage] ?? {})) === true;
+  return hasMoved && isReached && stages.awaitedBy([added]).length === 0;
 }
 
-function findTree(id: string, namespace: string, forest: Forest): Tree | [] {
+function findMember(id: string, namespace: string, forest: Forest): Member | undefined {
   for (const members of forest.values())
     for (const member of members.values())
-      if (member.instance.namespace === namespace && idOf(member) === id) return member.tree;
-  return [];
+      if (member.instance.namespace === namespace && instanceIdIn(member) === id) return member;
+  return undefined;
 }

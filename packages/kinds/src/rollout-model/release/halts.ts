@@ -2,9 +2,9 @@
 import { conditionOf } from "@slipway/objects";
 import { type ReconcileOutcome, stalled } from "../../definition/outcome.ts";
 import { findStageProblems } from "../../definition/stage-problems.ts";
-import { nameOf, nestedKinds } from "../links.ts";
+import { nameOf } from "../links.ts";
 import { findLagging, targetOf } from "../phase.ts";
-import { isUnderWay, type LinkedKind } from "./releases.ts";
+import { isUnderWay, type LinkedKind, nestedIn } from "./releases.ts";
 
 export interface Halt {
   /** The kind on which a person has to act. */
@@ -19,11 +19,8 @@ export function isStopped({ rollout: { status } }: LinkedKind): boolean {
 
 /** The kinds whose troubles concern a release: its own, and those that it nests. */
 function concerning(release: readonly LinkedKind[], all: readonly LinkedKind[]): readonly LinkedKind[] {
-  const definitions = all.map(({ definition }) => definition);
-  const nested = release.flatMap(({ definition, rollout }) =>
-    rollout.isWithdrawn ? [] : nestedKinds(definition, definitions),
-  );
-  return all.filter((each) => release.includes(each) || nested.includes(each.definition));
+  const nested = release.flatMap((kind) => (kind.rollout.isWithdrawn ? [] : nestedIn(kind, all)));
+  return all.filter((each) => release.includes(each) || nested.includes(each));
 }
 
 /** Why `kind` may not move. Each kind that an undo has halted needs its own `resume`. */
@@ -75,15 +72,8 @@ export function findPause(release: readonly LinkedKind[], all: readonly LinkedKi
   });
 }
 
-export function describeHalt(
-  { definition, rollout }: LinkedKind,
-  { by, state }: Halt,
-  all: readonly LinkedKind[],
-): ReconcileOutcome {
-  const isNested = nestedKinds(
-    definition,
-    all.map((each) => each.definition),
-  ).includes(by.definition);
+export function describeHalt(kind: LinkedKind, { by, state }: Halt, all: readonly LinkedKind[]): ReconcileOutcome {
+  const [{ rollout }, isNested] = [kind, nestedIn(kind, all).includes(by)];
   const fact = `revision ${rollout.status.revision} waits for the rollout of the ${isNested ? "nested" : "linked"} kind ${by.rollout.kind}`;
   const target = targetOf(rollout);
   const remedy =

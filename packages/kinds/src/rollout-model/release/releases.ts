@@ -2,7 +2,7 @@
 import { type ReleaseNote, type RolloutStatus, statusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { reviseApprovals } from "../approvals.ts";
-import { connect, nameOf, nestedKinds, nests, reachable } from "../links.ts";
+import { connect, nameOf, nests, reachable } from "../links.ts";
 import { type KindRollout, rolloutOf } from "../phase.ts";
 
 /** A GitOps tool writes the definitions of one commit within this time, and a server takes up a new schema, in milliseconds. */
@@ -18,7 +18,29 @@ export interface LinkedKind {
   /** Why the definition is not accepted: it removes a `field` that instances still set, or for any `other` reason. */
   readonly refusal?: "field" | "other" | undefined;
   /** Is the same for revisions that this leader has seen arrive together. */
-  readonly arrival?: unknown;
+  readonly arrival?: Arrival | undefined;
+}
+
+export interface Arrival {
+  /** The number of its revisions whose time for others to follow is not over. */
+  open: number;
+}
+
+/** The kinds among `all` that `kind` nests, at any depth. */
+export function nestedIn(kind: LinkedKind, all: readonly LinkedKind[]): readonly LinkedKind[] {
+  return reachable(kind, (from) => all.filter((each) => nests(from.definition, each.definition))).slice(1);
+}
+
+/** Whether more revisions may yet arrive for a release. A save waits for none. */
+export function isGathering(release: readonly LinkedKind[], all: readonly LinkedKind[]): boolean {
+  const isWhole = all.every(({ arrival }) => arrival === all[0]?.arrival);
+  return !isWhole && release.some(({ arrival }) => arrival?.open) && !release.some(({ rollout }) => rollout.isSaved);
+}
+
+/** Whether a failed check has to be repeated later, because the server may not have taken up the schema of a nested kind yet. */
+export function isRejectedEarly(kind: LinkedKind, { stopped }: RolloutStatus, all: readonly LinkedKind[]): boolean {
+  const isOpen = nestedIn(kind, all).length > 0 && [kind, ...nestedIn(kind, all)].some(({ arrival }) => arrival?.open);
+  return stopped?.reason === "RevisionRejected" && isOpen && !kind.rollout.isSaved;
 }
 
 export function withStatus(kind: LinkedKind, status: RolloutStatus): LinkedKind {
@@ -41,7 +63,7 @@ export function groupReleases(kinds: readonly LinkedKind[]): readonly (readonly 
   const lacksNote = (kind: LinkedKind): boolean =>
     kind.rollout.status.release === undefined && isUnderWay(kind) && !isFresh(kind);
   return connect(kinds, (a, b) => {
-    if (a.rollout.isWithdrawn || isPutOff(a, kinds) || isPutOff(b, kinds)) return false;
+    if (a.rollout.isWithdrawn || findRetiring(a, kinds) || findRetiring(b, kinds)) return false;
     if (a.arrival !== undefined && a.arrival === b.arrival) return true;
     return (lacksNote(a) && lacksNote(b)) || (names(a, b) && !(isFresh(a) && isStable(b)));
   });
@@ -67,7 +89,7 @@ export function releaseOf(kind: KindDefinition, linked: readonly KindDefinition[
  * A schema changes for all instances at once. So a release that retires a field is two: first the kinds that set the field,
  * and then the rest. Returns the kind with that field, if `kind` belongs to the rest.
  */
-export function isPutOff(kind: LinkedKind, kinds: readonly LinkedKind[]): LinkedKind | undefined {
+export function findRetiring(kind: LinkedKind, kinds: readonly LinkedKind[]): LinkedKind | undefined {
   const { definition, rollout, arrival } = kind;
   if (!isUnderWay(kind) || rollout.status.waves) return undefined;
   const retiring = kinds.filter(({ refusal }) => refusal === "field");
@@ -90,7 +112,7 @@ export function noteReleases(kinds: readonly LinkedKind[]): readonly LinkedKind[
     const hasBegun = isUnderWay(kind) || rollout.status.gate !== undefined;
     const together = release.flatMap((each) => (hasBegun && !isFresh(each) ? each.rollout.status.revision : []));
     let status = reviseApprovals(rollout.status, latest, together);
-    if (isPutOff(kind, kinds)) status = { ...status, release: undefined };
+    if (findRetiring(kind, kinds)) status = { ...status, release: undefined };
     else if (!rollout.isWithdrawn) status = { ...status, release: noteOf(kind, release, releases) };
     // As with one kind, another revision ends a stop and starts the waves again.
     if (!isFresh(kind) && release.some((each) => isFresh(each) && !each.rollout.isWithdrawn)) {
@@ -115,24 +137,29 @@ function noteOf(
   if (stored === undefined && !isUnderWay(kind) && kind.arrival === undefined && release.length === 1) return undefined;
   const follows = (from: readonly LinkedKind[]): readonly (readonly LinkedKind[])[] =>
     all.filter((other) => other.some(({ definition }) => from.some((each) => isAfter(each, definition))));
-  const nested = nestedKinds(
-    kind.definition,
-    all.flat().map(({ definition }) => definition),
-  );
+  const nested = nestedIn(kind, all.flat());
   const after = all
     // Two releases must not wait for each other.
     .filter((other) => !reachable(other, follows).includes(release))
     .flat()
-    .filter((each) => isUnderWay(each) && !isPutOff(each, all.flat()))
-    .filter(({ definition }) => (isFresh(kind) ? nested.includes(definition) : isAfter(kind, definition)))
+    .filter((each) => isUnderWay(each) && !findRetiring(each, all.flat()))
+    .filter((each) => (isFresh(kind) ? nested.includes(each) : isAfter(kind, each.definition)))
     .map(({ definition }) => nameOf(definition));
   const isFix = isFresh(kind) || stored?.isFix === true;
   return {
     format: 1,
-    revisions: release.map(({ rollout }) => rollout.status.revision),
+    revisions: (isReturn(kind) ? [kind] : release.filter((each) => !isReturn(each))).map(
+      ({ rollout }) => rollout.status.revision,
+    ),
+    ...(isReturn(kind) && { isReturn: true }),
     ...(after.length > 0 && { after }),
     ...(isFix && { isFix }),
   };
+}
+
+function isReturn(kind: LinkedKind): boolean {
+  const { isReturn, release } = kind.rollout.status;
+  return (isFresh(kind) ? isReturn : release?.isReturn) === true;
 }
 
 /** Whether a release of `inner` was under way when the revision of `kind` arrived. */

@@ -98,10 +98,15 @@ export class Standings {
 
   /** What a member stores about its tree when it changes its revision. */
   noteOf(member: Member): TreeNote {
-    const { state: was } = this.of(member.tree);
-    const root = member.ancestors.at(-1);
+    const [{ state: was }, { ancestors }] = [this.of(member.tree), member];
+    const root = ancestors.at(-1);
+    if (root === undefined) return { was };
+    // An ancestor beyond the tree may be down for the sake of another tree.
+    const mustRecover = (each: Member): boolean =>
+      each.tree === member.tree ? was !== "Down" : was === "Broken" && each === ancestors[0];
+    const first = ancestors.findIndex((each) => !each.instance.isReady && !mustRecover(each));
     const broken = was === "Broken" && { stable: this.kindOf(member).rollout.stable, downSinceMs: sinceOfRoot(member) };
-    return { was, ...(root && { root: root.instance.specId, ...broken }) };
+    return { was, root: root.instance.specId, ...(first >= 0 && { judges: first }), ...broken };
   }
 
   kindOf({ definition }: Member): LinkedKind {
@@ -120,8 +125,9 @@ export class Standings {
   #survey(tree: Tree): TreeStanding {
     const lagging = tree.filter((each) => this.#moving.includes(this.kindOf(each)) && this.#lags(each));
     const stage = this.stages.stageOf(tree);
-    const outside = tree[0].ancestors.toReversed();
-    const down = [...outside, ...tree].find(({ instance }) => instance.isActive && !instance.isReady)?.instance;
+    const [root] = tree;
+    const beyond = root.instance.change?.tree && this.#isBroken(root) ? ancestorsDown(root, root.ancestors) : [];
+    const down = (tree.find(({ instance }) => instance.isActive && !instance.isReady) ?? beyond[0])?.instance;
     const state = down === undefined ? "Ready" : this.#stateOfUnready(tree);
     const following = this.turn.has(tree) ? this.#followersOf(tree, lagging, state, stage) : [];
     const after = lagging.length === 0 ? undefined : (this.#findPause(lagging) ?? this.#findEarlier(tree, lagging));
@@ -152,12 +158,24 @@ export class Standings {
   #stateOfUnready(tree: Tree): TreeStanding["state"] {
     const members = tree.filter((each) => this.#release.includes(this.kindOf(each)));
     if (members.some((each) => this.kindOf(each).rollout.status.excused?.includes(each.instance.key))) return "Down";
-    const isBrokenBy = (member: Member): boolean => {
-      const judged = asJudged(member, member.instance.change?.tree ? ancestorsDown(member, member.ancestors) : []);
-      return isBroken(judged, this.kindOf(member).rollout);
-    };
-    const begun = this.#begun(tree);
-    return begun ?? (members.some(isBrokenBy) ? "Broken" : "Down");
+    return this.#begun(tree) ?? (members.some((each) => this.#isBroken(each)) ? "Broken" : "Down");
+  }
+
+  /** Whether the member, or an ancestor that judges it, is down since an unproven revision has changed the member. */
+  #isBroken(member: Member): boolean {
+    const judged = asJudged(member, member.instance.change?.tree ? ancestorsDown(member, member.ancestors) : []);
+    return isBroken(judged, this.kindOf(member).rollout);
+  }
+
+  /** Whether another release has reached the tree after this member had moved, and has broken it. */
+  #isBrokenLater({ tree, instance }: Member): boolean {
+    const movedAt = instance.change?.tree?.movedAt ?? "";
+    return tree.some(
+      (each) =>
+        !this.#release.includes(this.kindOf(each)) &&
+        (each.instance.change?.tree?.movedAt ?? "") > movedAt &&
+        this.#isBroken(each),
+    );
   }
 
   /** How a tree was when its present turn began. */
@@ -203,7 +221,12 @@ export class Standings {
     const place = { stage, rank: this.#rankOf(tree), approvals: this.stages.awaitedBy(lagging), after };
     if (!lagging.includes(member)) {
       const judged = asJudged({ ...member, instance: placed }, this.culpritsOf(member));
-      return { ...judged, place: { ...place, cannotProve: lagging.length > 0 || down !== undefined } };
+      const isCleared = !judged.isReady && !this.#inWave.has(member) && this.#isBrokenLater(member);
+      return {
+        ...judged,
+        ...(isCleared && { change: { state: "WasNotReady" } }),
+        place: { ...place, cannotProve: lagging.length > 0 || down !== undefined },
+      };
     }
     if (down === undefined) return { ...placed, place };
     const { stable } = this.kindOf(member).rollout;
@@ -215,8 +238,7 @@ export class Standings {
   /** The ancestors whose readiness counts for a member that has moved. The outer code may have to follow the inner. */
   #judgesOf(member: Member): readonly Member[] {
     const { ancestors, tree, instance, definition } = member;
-    const was = instance.change?.tree?.was;
-    if (was === "Down" || (was === undefined && !this.#inWave.has(member))) return [];
+    if (instance.change?.tree?.was === undefined && !this.#inWave.has(member)) return [];
     const { following } = this.of(tree);
     if (following.length > 0 && !following.some((each) => each.definition === definition)) return [];
     const first = ancestors.findIndex((each) => following.includes(each));

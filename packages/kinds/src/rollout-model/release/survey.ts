@@ -8,7 +8,7 @@ import { findLagging, type KindRollout, phaseOf, waveOf } from "../phase.ts";
 import { isUrgent } from "../schedule.ts";
 import { describeHalt, findHalt, findPause, isStopped } from "./halts.ts";
 import { nextReleaseStep, ownStep, type ReleaseStep } from "./release-step.ts";
-import { groupReleases, isAfter, isPutOff, isUnderWay, type LinkedKind } from "./releases.ts";
+import { findRetiring, groupReleases, isAfter, isGathering, isUnderWay, type LinkedKind } from "./releases.ts";
 import { gateBehind, Standings, type Surroundings, withLeftOut } from "./standing.ts";
 import type { Rollouts } from "./turns.ts";
 
@@ -44,8 +44,8 @@ export function takesPart(kind: LinkedKind, around: Surroundings): boolean {
   return phaseOf(rollout).name !== "complete" && phaseOf(withLeftOut(kind, around)).name !== "complete";
 }
 
-/** @param isGathering whether more revisions may yet arrive for this release, so that only a fix begins */
-export function surveyRelease(release: readonly LinkedKind[], around: Surroundings, isGathering = false): Survey {
+/** @param isEarly whether a check has failed too early to count, so that even a fix waits */
+export function surveyRelease(release: readonly LinkedKind[], around: Surroundings, isEarly = false): Survey {
   const { kinds } = around;
   const [only] = kinds;
   if (only !== undefined && kinds.length === 1) {
@@ -53,10 +53,12 @@ export function surveyRelease(release: readonly LinkedKind[], around: Surroundin
     return { rollouts: new Map([[only, only.rollout]]), decide };
   }
   const taking = release.filter((each) => takesPart(each, around));
-  const waits = new Map(taking.map((kind) => [kind, findWait(kind, release, kinds, isGathering)]));
+  const waits = new Map(
+    taking.map((kind) => [kind, findWait(kind, release, kinds, isEarly || isGathering(release, kinds))]),
+  );
   const pausedBy = findPause(release, kinds);
   const isHeldUp = [...waits.values()].some(Boolean);
-  const fixes = findFixes(release, taking, around);
+  const fixes = isEarly ? [] : findFixes(release, taking, around);
   const isOnlyFixing = fixes.length > 0 && (isHeldUp || pausedBy !== undefined);
   const moving = isOnlyFixing ? fixes : isHeldUp ? [] : taking;
   const standings = moving.length === 0 ? undefined : new Standings(release, moving, around);
@@ -110,10 +112,10 @@ function findWait(
   kind: LinkedKind,
   release: readonly LinkedKind[],
   all: readonly LinkedKind[],
-  isGathering: boolean,
+  mayGrow: boolean,
 ): Wait | undefined {
   const { status } = kind.rollout;
-  const retiring = isPutOff(kind, all);
+  const retiring = findRetiring(kind, all);
   if (retiring !== undefined) {
     const { kind: name } = retiring.rollout;
     const message = `it goes out with the next revision of ${name}, once no instance sets the field which that removes. To see which do: slipway kinds status ${name}`;
@@ -128,7 +130,7 @@ function findWait(
   }
   if (isStopped(kind)) return { status: { ...status, waitsFor: undefined } };
   const halt = findHalt(kind, release, all);
-  if (halt === undefined) return isGathering ? standBy(kind, "for the other revisions of its release") : undefined;
+  if (halt === undefined) return mayGrow ? standBy(kind, "for the other revisions of its release") : undefined;
   const waitsFor = nameOf(halt.by.definition);
   return {
     status: { ...status, wave: status.wave && [], readySince: undefined, down: undefined, gate: undefined, waitsFor },

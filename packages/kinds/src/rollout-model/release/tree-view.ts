@@ -34,7 +34,7 @@ export function treesOf(around: Surroundings): (name: string) => TreeView {
         }
         return standings.noteOf(member);
       },
-      follows: (parentId, namespace) => followsTree(kind, parentId, namespace, kinds, forest),
+      follows: (parentId, namespace) => followsTree(kind, parentId, namespace, around),
     };
   };
 }

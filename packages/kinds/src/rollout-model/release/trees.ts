@@ -25,7 +25,7 @@ export type Forest = ReadonlyMap<string, ReadonlyMap<string, Member>>;
 /** An id is a hash, and most instances are the same from one step to the next. */
 const ids = new WeakMap<RolloutInstance, string>();
 
-export function idOf({ definition, instance }: Pick<Member, "definition" | "instance">): string {
+export function instanceIdIn({ definition, instance }: Pick<Member, "definition" | "instance">): string {
   const id = ids.get(instance) ?? instanceIdOf(parseKey(instance.key), nameOf(definition));
   ids.set(instance, id);
   return id;
@@ -47,7 +47,7 @@ export function forestOf(kinds: readonly Pick<LinkedKind, "definition" | "rollou
       member.tree.push(member);
       parent?.children.push(member);
       members.set(instance.key, member);
-      if (isOuter) parents.set(idOf(member), member);
+      if (isOuter) parents.set(instanceIdIn(member), member);
     }
     forest.set(nameOf(definition), members);
   }

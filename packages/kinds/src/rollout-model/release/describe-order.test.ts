@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
-import { describeOrder } from "./order.ts";
+import { describeOrder } from "./describe-order.ts";
 
 const kind = (name: string, ...creates: string[]) =>
   ({ metadata: { name }, spec: { group: "g", kind: name, creates } }) as unknown as KindDefinition;
