@@ -29,6 +29,8 @@ class History {
   readonly #broken = new Set<string>();
   /** The trees that a person has paused, or has allowed to stay down. */
   readonly #exempt = new Set<string>();
+  /** As `REVISION TREE`: the trees that were down before they got a revision. */
+  readonly #wasDown = new Set<string>();
   readonly #stable = new Set<string>();
   #release = 0;
 
@@ -44,31 +46,20 @@ class History {
     });
   }
 
-  /** Each flaw breaks every tree. */
-  #takesOneDown({ kind, revision, code, tree }: Move): void {
+  /** Each flaw breaks every tree. A tree that another revision has broken has nothing to lose. */
+  #takesOneDown(move: Move): void {
+    const { kind, revision, code, tree } = move;
     if (code.flaw === undefined) return;
+    const earlier = this.#platform.moves.filter((each) => each.tree === tree && each !== move);
+    const running = [...new Map(earlier.map((each) => [`${each.kind} ${each.key}`, each])).values()];
+    if (running.some((each) => each.code.flaw !== undefined && each.revision !== revision))
+      this.#wasDown.add(`${revision} ${tree}`);
     const trees = this.#platform.all(kind).flatMap((each) => (each.status?.revision === revision ? treeOf(each) : []));
     const counted = [...new Set(trees)].filter(
-      (each) => !this.#exempt.has(each) && !this.#wasDown.get(revision)?.has(each),
+      (each) => !this.#exempt.has(each) && !this.#wasDown.has(`${revision} ${each}`),
     );
-    if (this.#platform.down.includes(tree) && code.flaw !== "crashes")
-      this.#wasDown.set(revision, new Set([...(this.#wasDown.get(revision) ?? []), tree]));
-    else if (this.#isDownOtherwise(tree, kind))
-      this.#wasDown.set(revision, new Set([...(this.#wasDown.get(revision) ?? []), tree]));
-    else if (counted.length > 1)
+    if (counted.length > 1)
       this.#fail(`a release which breaks every tree has only one down, but ${counted.join(" and ")} run ${revision}`);
-  }
-
-  /** By revision, the trees that were down before they got it. */
-  readonly #wasDown = new Map<string, Set<string>>();
-
-  #isDownOtherwise(tree: string, kind: KindName): boolean {
-    const before = this.#platform.moves.slice(0, -1).filter((each) => each.tree === tree);
-    const last = new Map(before.map((each) => [`${each.kind} ${each.key}`, each]));
-    return [...last.values()].some(
-      (each) =>
-        each.code.flaw !== undefined && (each.kind !== kind || each.revision !== this.#platform.moves.at(-1)?.revision),
-    );
   }
 
   #keepsApprovals({ kind, key, tree, revision, isNew }: Move): void {

@@ -6,6 +6,7 @@ import {
   jsonEquals,
   type KubeClient,
   type KubernetesObject,
+  objectAt,
   objectsAt,
   SlipwayError,
 } from "@slipway/objects";
@@ -80,7 +81,7 @@ async function upgrade(client: KubeClient, onProgress: (line: string) => void, s
   const outdated =
     installedFormat(crd) < latestFormat
       ? [...roles, ...policy, kindDefinitionCrd]
-      : await withFewerRules(roles, client, signal);
+      : [...(await withFewerRules(roles, client, signal)), ...(dropsStatusFields(crd) ? [kindDefinitionCrd] : [])];
   try {
     for (const object of outdated) {
       await client.apply(object, { fieldManager: fieldManagerOf(controllerSet), force: true, signal });
@@ -92,6 +93,26 @@ async function upgrade(client: KubeClient, onProgress: (line: string) => void, s
       "the controller's CRD and roles are those of an earlier release. Upgrade them with: slipway install --kinds",
     );
   }
+}
+
+/** Whether the CRD knows only some of the fields that the controller writes into a status. A newer one is left alone. */
+function dropsStatusFields(crd: KubernetesObject): boolean {
+  const [present = [], wanted = []] = [crd, kindDefinitionCrd].map((each) => {
+    const fields = objectAt(
+      objectsAt(each, "spec", "versions")[0],
+      "schema",
+      "openAPIV3Schema",
+      "properties",
+      "status",
+      "properties",
+    );
+    return [...Object.keys(fields), ...Object.keys(objectAt(fields, "rollout", "properties"))];
+  });
+  return (
+    installedFormat(crd) === latestFormat &&
+    present.length < wanted.length &&
+    present.every((name) => wanted.includes(name))
+  );
 }
 
 /** The roles of which the cluster has only some rules, and no others. One that cannot be read is left alone. */
