@@ -391,6 +391,20 @@ describe("stages", () => {
     expect(await after(platform, platform.time.pass(300_000))).toBe("100 100 100");
   });
 
+  test("a tree is watched as long as its root's kind asks, even if another kind puts it in a later stage", async () => {
+    const later = { stages: [{ namespaceSelector: "tier=free" }, lab, {}] };
+    await using platform = await start({ Store: later, Shop: { stages: [{ ...lab, waitSeconds: 300 }, {}] } });
+    expect(await after(platform, platform.publish({ Store: 1 }))).toBe("100 000 000");
+    expect(await after(platform, platform.time.pass(300_000))).toBe("100 100 100");
+  });
+
+  test("the root's maxWave limits the trees of an inner kind's release", async () => {
+    await using platform = await start({ Shop: { maxWave: 1 } });
+    const seconds = new Set<number>();
+    platform.listeners.push((move) => move && seconds.add(Math.floor(Date.now() / 1_000)));
+    expect([await after(platform, platform.publish({ Store: 1 })), seconds.size]).toEqual(["100 100 100", 3]);
+  });
+
   test("a release is stable only as a whole", async () => {
     await using platform = await start({ Shop: staged }, ["lab/a"]);
     await after(platform, platform.order("bank/b", { stores: 0 }));

@@ -77,12 +77,15 @@ function isStable({ rollout: { stable, status } }: LinkedKind): boolean {
   return stable === status.revision;
 }
 
-/** The definitions whose latest revisions went out with that of `kind`, which is one of them and of `linked`. */
+/** The definitions whose latest revisions went out with that of `kind`, which is one of `linked`. */
 export function releaseOf(kind: KindDefinition, linked: readonly KindDefinition[]): readonly KindDefinition[] {
   const kinds = linked.map((definition): LinkedKind => ({ definition, rollout: rolloutOf(definition, []) }));
   const own = groupReleases(kinds).find((release) => release.some(({ definition }) => definition === kind)) ?? [];
   const named = own.filter(({ definition, rollout }) => definition === kind && rollout.isWithdrawn);
-  return kinds.flatMap((each) => (own.includes(each) || named.some((one) => names(one, each)) ? each.definition : []));
+  const found = kinds.filter(
+    (each) => (own.includes(each) || named.some((one) => names(one, each))) && !isReturn(each),
+  );
+  return found.length === 0 ? [kind] : found.map(({ definition }) => definition);
 }
 
 /**
@@ -148,9 +151,7 @@ function noteOf(
   const isFix = isFresh(kind) || stored?.isFix === true;
   return {
     format: 1,
-    revisions: (isReturn(kind) ? [kind] : release.filter((each) => !isReturn(each))).map(
-      ({ rollout }) => rollout.status.revision,
-    ),
+    revisions: release.flatMap((each) => (each === kind || !isReturn(each) ? each.rollout.status.revision : [])),
     ...(isReturn(kind) && { isReturn: true }),
     ...(after.length > 0 && { after }),
     ...(isFix && { isFix }),

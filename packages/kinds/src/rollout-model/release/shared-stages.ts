@@ -4,12 +4,16 @@ import { type AwaitedApproval, covers, haste } from "../approvals.ts";
 import { idOf, openCalendar, stagesOf } from "../calendar.ts";
 import { nameOf } from "../links.ts";
 import type { KindRollout } from "../phase.ts";
+import { maxWaveOf } from "../waves.ts";
 import type { LinkedKind } from "./releases.ts";
 import type { Forest, Member, Tree } from "./trees.ts";
 
 export class SharedStages {
-  /** The longest list, in which each stage is watched as long as any kind asks. */
+  /** The longest list, in which each stage is watched as long as any kind of its trees asks. */
   readonly stages: readonly RolloutStage[];
+  /** The most trees that take their turn together. */
+  readonly maxTrees: number;
+  readonly #count: number;
   readonly #moving: readonly LinkedKind[];
   readonly #all: readonly LinkedKind[];
   /** By moving kind, itself and the kinds of its instances' ancestors. */
@@ -18,10 +22,12 @@ export class SharedStages {
 
   constructor(moving: readonly LinkedKind[], forest: Forest, all: readonly LinkedKind[]) {
     [this.#moving, this.#all] = [moving, all];
+    const membersOf = ({ definition }: LinkedKind): Member[] => [...(forest.get(nameOf(definition))?.values() ?? [])];
     this.#above = new Map(
       moving.map((kind) => {
-        const members = [...(forest.get(nameOf(kind.definition))?.values() ?? [])];
-        const outer = new Set(members.flatMap(({ ancestors }) => ancestors.map(({ definition }) => definition)));
+        const outer = new Set(
+          membersOf(kind).flatMap(({ ancestors }) => ancestors.map(({ definition }) => definition)),
+        );
         return [kind, all.filter((each) => each === kind || outer.has(each.definition))];
       }),
     );
@@ -29,17 +35,23 @@ export class SharedStages {
     const lists = governing.map(({ rollout }) => stagesOf(rollout.settings));
     const longest = lists.reduce((found, list) => (list.length >= found.length ? list : found), [{}]);
     this.#declares = governing.some(({ rollout }) => rollout.settings.stages?.length);
-    this.stages = longest.map((stage, index) => {
-      const isLast = index === longest.length - 1;
-      const alike = lists.map((list) => (isLast ? list.at(-1) : list.slice(0, -1)[index]));
-      return { ...stage, waitSeconds: Math.max(...alike.map((each) => each?.waitSeconds ?? 0)) };
-    });
+    this.maxTrees = Math.min(...governing.map(({ rollout }) => maxWaveOf(rollout.settings)));
+    this.#count = longest.length;
+    const waits = longest.map(() => 0);
+    const members = lists.flat().some(({ waitSeconds }) => waitSeconds) ? moving.flatMap(membersOf) : [];
+    for (const member of members) {
+      const index = this.stageOf(member.tree);
+      const inTree = { ...member, ancestors: member.ancestors.filter(({ tree }) => tree === member.tree) };
+      const own = this.#governing(inTree).map((kind) => stageIn(kind, member.instance.namespace).waitSeconds ?? 0);
+      waits[index] = Math.max(waits[index] ?? 0, ...own);
+    }
+    this.stages = longest.map((stage, index) => ({ ...stage, waitSeconds: waits[index] }));
   }
 
   /** A tree is in the latest stage that any of its kinds gives it. Cluster-scoped instances come last. */
   stageOf(tree: Tree): number {
     const { namespace } = tree[0].instance;
-    if (namespace === "" || this.stages.length === 1) return this.stages.length - 1;
+    if (namespace === "" || this.#count === 1) return this.#count - 1;
     const moving = tree.filter(({ definition }) => this.#moving.some((each) => each.definition === definition));
     return Math.max(0, ...moving.flatMap((each) => this.#governing(each)).map((kind) => indexIn(kind, namespace)));
   }
@@ -51,8 +63,7 @@ export class SharedStages {
     for (const member of lagging) {
       const kinds = this.#governing(member);
       for (const kind of kinds) {
-        const { settings, status } = kind.rollout;
-        const stage = stagesOf(settings)[indexIn(kind, member.instance.namespace)] ?? {};
+        const [{ status }, stage] = [kind.rollout, stageIn(kind, member.instance.namespace)];
         if (stage.approval && !covers(status, idOf(stage), kinds[0]?.rollout.status.revision ?? ""))
           awaited.set(kind, { definition: nameOf(kind.definition), kind: kind.rollout.kind, stage: idOf(stage) });
       }
@@ -87,4 +98,8 @@ export class SharedStages {
 
 function indexIn({ rollout: { calendar = openCalendar } }: LinkedKind, namespace: string): number {
   return calendar.stageOf(namespace);
+}
+
+function stageIn(kind: LinkedKind, namespace: string): RolloutStage {
+  return stagesOf(kind.rollout.settings)[indexIn(kind, namespace)] ?? {};
 }

@@ -55,7 +55,7 @@ export function chooseTrees(
   const passed = [...standings.turn].filter((tree) => isUrgent || standings.of(tree).stage === stage);
   const chosen: Tree[] = [];
   for (const tree of candidates) {
-    if (chosen.length >= Math.max(2 * passed.length, 1)) break;
+    if (chosen.length >= Math.min(Math.max(2 * passed.length, 1), standings.stages.maxTrees)) break;
     const kinds = new Set(standings.of(tree).lagging.map((each) => standings.kindOf(each)));
     if ([...kinds].some((kind) => room.get(kind) === 0)) continue;
     for (const kind of kinds) room.set(kind, (room.get(kind) ?? 1) - 1);
