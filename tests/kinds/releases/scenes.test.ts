@@ -116,6 +116,15 @@ describe("a bad release", () => {
     expect([platform.down, platform.says("Store")]).toEqual([[], expect.stringContaining("waits for approval")]);
   });
 
+  test("of an inner kind alone is mended by the outer code that its roots have lacked", async () => {
+    await using platform = await start();
+    await after(platform, platform.publish({ Store: { release: 1, protocol: 1 } }));
+    expect(platform.down).toEqual(["bank/b"]);
+    expect(await after(platform, platform.publish({ Shop: 2 }))).toBe("000 102 000");
+    expect(await after(platform, platform.publish({ Shop: { release: 3, protocol: 1 } }))).toBe("103 103 103");
+    expect(platform.down).toEqual([]);
+  });
+
   test("that is rejected in one kind moves no other", async () => {
     await using platform = await start();
     expect(await after(platform, platform.publish({ Store: 1, Shop: { release: 1, flaw: "throws" } }))).toBe(

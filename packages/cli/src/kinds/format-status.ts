@@ -27,7 +27,7 @@ export function formatKind(status: ExplainedStatus, now: Date): string {
   const facts = [
     ["Kind:", `${kind} (${name})`],
     ["Phase:", phase === "Complete" || message === "" ? phase : `${phase}: ${message}`],
-    ...(wave === undefined ? [] : [["Wave:", `${wave.number} of ${wave.of}: ${listSome(wave.instances)}`]]),
+    ...(!wave?.instances.length ? [] : [["Wave:", `${wave.number} of ${wave.of}: ${listSome(wave.instances)}`]]),
     ...(releasedWith
       ? [["Released with:", `${listSome(releasedWith)}. To see all: slipway kinds status ${target}`]]
       : []),

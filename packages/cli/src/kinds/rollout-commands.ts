@@ -28,7 +28,15 @@ export async function runUndo(name: string, flags: RolloutFlags, host: CliHost):
     const remedy = "Undo goes back only one step; to go further, apply the older code.";
     host.stderr.write(`warning: that revision was already withdrawn. ${remedy}\n`);
   }
-  return await follow(changes, flags, client, host);
+  const [{ kind, spared } = { kind: name, spared: [] }] = changes;
+  if (spared.length > 0) {
+    const remedy = `To undo all of it: slipway kinds undo ${kind} --release`;
+    host.stderr.write(`warning: its release also has ${listSome(spared)}, whose new code stays. ${remedy}\n`);
+  }
+  const exitCode = await follow(changes, flags, client, host);
+  if (exitCode !== exitCodes.success)
+    host.stderr.write("An undo restores no schema. If the earlier code needs an earlier one, use slipway rollback.\n");
+  return exitCode;
 }
 
 export async function runResume(name: string, flags: RolloutFlags, host: CliHost): Promise<ExitCode> {

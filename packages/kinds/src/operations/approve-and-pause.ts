@@ -77,7 +77,8 @@ function findCovered(
     : linked.filter((each) => each === definition || nestedKinds(definition, linked).includes(each));
   const named = all.find((each) => statusOf(each).revision === revision);
   if (revision !== undefined && named === undefined) {
-    const fact = `revision ${revision} was replaced, or was never published. The latest is ${statusOf(definition).revision}.`;
+    const inner = isOpen(definition) ? undefined : nestedKinds(definition, linked).find(isOpen);
+    const fact = `revision ${revision} was replaced, or was never published. The latest is ${statusOf(inner ?? definition).revision}.`;
     throw new SlipwayError(`KindDefinition/${nameOf(definition)}: ${fact}`, { code: "USAGE" });
   }
   const open = all.filter((each) => isOpen(each) && (named === undefined || releaseOf(named, linked).includes(each)));

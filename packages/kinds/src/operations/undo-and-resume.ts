@@ -7,6 +7,7 @@ import { lastCompleted } from "../rollout-model/assignment.ts";
 import { rolloutInstanceOf } from "../rollout-model/instance.ts";
 import { nameOf } from "../rollout-model/links.ts";
 import { resumableRollout } from "../rollout-model/phase.ts";
+import { releaseOf } from "../rollout-model/release/releases.ts";
 import { forestOf } from "../rollout-model/release/trees.ts";
 import { withdrawnAfterUndo } from "../rollout-model/return.ts";
 import type { WaitOptions } from "./await-controller.ts";
@@ -27,7 +28,12 @@ export interface RolloutChange {
   follow(timeoutMs: number): Promise<string | undefined>;
 }
 
-type Undo = RolloutChange & { readonly restored: string; readonly wasWithdrawn: boolean };
+type Undo = RolloutChange & {
+  readonly restored: string;
+  readonly wasWithdrawn: boolean;
+  /** The other kinds of its release that keep their revisions. */
+  readonly spared: readonly string[];
+};
 
 /** Withdraws the latest revisions, and the abandoned ones that instances still run. Outer kinds go first, because their new code may need that of the inner ones. */
 export async function undoKind(
@@ -39,8 +45,11 @@ export async function undoKind(
   const hasEarlier = (each: KindDefinition): boolean =>
     lastCompleted(each, [...withdrawnOf(each), revisionNameOf(each)]) !== undefined;
   const undone = release.some(hasEarlier) ? release.filter(hasEarlier) : [definition];
+  const spared = releaseOf(definition, linked)
+    .filter((each) => !undone.includes(each) && !isLatestWithdrawn(each) && hasEarlier(each))
+    .map(({ spec }) => spec.kind);
   const changes: Undo[] = [];
-  for (const each of undone.toReversed()) changes.unshift(await undoOne(each, linked, options));
+  for (const each of undone.toReversed()) changes.unshift({ ...(await undoOne(each, linked, options)), spared });
   return changes;
 }
 
@@ -48,7 +57,7 @@ async function undoOne(
   definition: KindDefinition,
   linked: readonly KindDefinition[],
   options: Omit<WaitOptions, "timeoutMs">,
-): Promise<Undo> {
+): Promise<Omit<Undo, "spared">> {
   const { client, signal } = options;
   const { items } = await client.list(await instanceKindOf(definition, client, signal), { signal });
   const instances = items.map(rolloutInstanceOf);

@@ -64,9 +64,17 @@ export function groupReleases(kinds: readonly LinkedKind[]): readonly (readonly 
     kind.rollout.status.release === undefined && isUnderWay(kind) && !isFresh(kind);
   return connect(kinds, (a, b) => {
     if (a.rollout.isWithdrawn || findRetiring(a, kinds) || findRetiring(b, kinds)) return false;
-    if (a.arrival !== undefined && a.arrival === b.arrival) return true;
+    if ((a.arrival !== undefined && a.arrival === b.arrival) || mayMend(a, b, kinds)) return true;
     return (lacksNote(a) && lacksNote(b)) || (names(a, b) && !(isFresh(a) && isStable(b)));
   });
+}
+
+/** Whether a new outer revision may be what a stopped inner one lacks: its instances are ready, and only their ancestors are down. */
+function mayMend(outer: LinkedKind, inner: LinkedKind, all: readonly LinkedKind[]): boolean {
+  const { status, instances } = inner.rollout;
+  if (!isFresh(outer) || !isUnderWay(outer) || !isUnderWay(inner) || status.stopped === undefined) return false;
+  const down = instances.filter(({ key }) => status.down?.includes(key));
+  return down.length > 0 && down.every(({ isReady }) => isReady) && nestedIn(outer, all).includes(inner);
 }
 
 function names({ rollout: { status } }: LinkedKind, other: LinkedKind): boolean {
