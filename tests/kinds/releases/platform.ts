@@ -1,7 +1,7 @@
 /** A cluster with the controller and linked kinds, in simulated time. It shows only what tenants and operators can rely on. */
 import { controllerObjects, kindDefinitionKind } from "@slipway/kinds/controller";
 import { approveKind, pauseKind, resumeKind, undoKind } from "@slipway/kinds/operations";
-import { conditionOf, type GroupVersionKind, SlipwayError } from "@slipway/objects";
+import { byCodeUnit, conditionOf, type GroupVersionKind, SlipwayError } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { startTestCluster, type TestCluster } from "../../../packages/apiserver/src/testing/testing.ts";
 import { kinds, type Live, messageOf } from "../live.ts";
@@ -251,7 +251,7 @@ export class Platform implements AsyncDisposable {
 
   /** The trees that have a Deployment whose pods crash. */
   get down(): string[] {
-    return [...new Set(this.all("Deployment").filter(isCrashing).map(treeOf))].sort();
+    return [...new Set(this.all("Deployment").filter(isCrashing).map(treeOf))].sort(byCodeUnit);
   }
 
   log(line: string): void {

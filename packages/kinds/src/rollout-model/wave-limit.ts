@@ -17,7 +17,8 @@ export function waveLimitMs(rollout: KindRollout): number {
 
 /** Says which ancestor has stalled, if an instance of the wave is ready itself and waits only for that. */
 function findStalledAncestor(rollout: KindRollout): string | undefined {
-  return findAwaited(rollout).find(({ trouble }) => trouble?.reason === "AncestorDown" && trouble.isStalled)?.trouble?.message;
+  return findAwaited(rollout).find(({ trouble }) => trouble?.reason === "AncestorDown" && trouble.isStalled)?.trouble
+    ?.message;
 }
 
 /** A wave of instances that were ready stops the rollout. Those that were not ready hold up nothing, and are skipped. */
