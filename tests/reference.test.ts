@@ -60,21 +60,21 @@ test("the page of commands is up to date", async () => {
 
 test("the page of the apply order is up to date", async () => {
   const meanings: Record<string, string> = {
-    Class: "Any kind whose name ends in `Class`",
-    Other: "Any other kind, such as a Pod or a custom resource",
-    Webhook: "MutatingWebhookConfiguration, ValidatingWebhookConfiguration",
+    Class: "any kind whose name ends in `Class` (`Weight.Class`)",
+    Other: "any other kind, such as a Pod or a custom resource (`Weight.Other`)",
+    Webhook: "MutatingWebhookConfiguration, ValidatingWebhookConfiguration (`Weight.Webhook`)",
   };
+  const kindsOf = (weight: number): string[] =>
+    Object.entries(Weight).flatMap(([name, each]) => (each === weight ? (meanings[name] ?? name) : []));
   const page = [
     "# Apply order",
     generated,
     "Objects are applied from the lowest weight to the highest, and deleted in reverse. The order agrees with Flux's.\n" +
-      "[Dependencies](apply.md#order) refine it.",
+      "[Dependencies](apply.md#order) refine it. `slipway/objects` has each number as a member of `Weight`, such as `Weight.Job`.",
     [
-      "| Weight | Kind | In `slipway/objects` |",
-      "| ---: | --- | --- |",
-      ...Object.entries(Weight).map(
-        ([name, weight]) => `| ${weight} | ${meanings[name] ?? name} | \`Weight.${name}\` |`,
-      ),
+      "| Weight | Kinds |",
+      "| ---: | --- |",
+      ...[...new Set(Object.values(Weight))].map((weight) => `| ${weight} | ${kindsOf(weight).join(", ")} |`),
     ].join("\n"),
   ];
   await expect(`${page.join("\n\n")}\n`).toMatchFileSnapshot("../docs/reference/apply-order.md");
