@@ -17,7 +17,7 @@ export const lacksApproval = (world: World, instance: Live, revision: string) =>
 /** Whether the instance's window has kept a revision away from `sinceMs` until now. */
 export function isClosed(world: World, { metadata }: Live, revision: string, sinceMs = Date.now()): boolean {
   const window = world.windows.get(metadata.namespace ?? "");
-  // reference/stages.md: "Also lifts `waitSeconds` and all windows for that revision."
+  // reference/stages.md: "also lifts `waitSeconds` and all windows for that release"
   if (window === undefined || window.setMs > sinceMs || world.operator.decisionsOn(revision).isHurried) return false;
   return Date.now() < window.times[0] || sinceMs >= window.times[1];
 }
@@ -50,7 +50,7 @@ function findPassedOver(world: World, { instance, revision }: Move): Live | unde
     const [opensMs = 0, closesMs = Infinity] = windows.get(other.metadata.namespace ?? "")?.times ?? [];
     const setMs = windows.get(other.metadata.namespace ?? "")?.setMs ?? 0;
     const mayHaveWaited = Math.max(opensMs, setMs) > controller.caughtUpMs || closesMs <= Date.now();
-    // reference/stages.md: "Once another instance has proved their stage, the waiting ones hold up nobody"
+    // reference/stages.md: "An instance that waits for its window delays the rollout only until another instance has proved its stage."
     return moves.presentSinceMs(other) <= controller.caughtUpMs && !(mayHaveWaited && isProved);
   });
 }

@@ -40,7 +40,7 @@ const layoutOf = (disk: Live) => Object.entries(layouts).find(([, each]) => isAl
 
 /** What the container would no longer find, unless the author has consented. */
 function findLostPath(before: Live, after: Live): string | undefined {
-  // reference/consequences.md: "An author consents with an annotation: `slipway/unmount` for the first two rows"
+  // reference/instances.md: "An author consents with an annotation: `slipway/unmount` for the first two rows"
   if (after.metadata.annotations?.["slipway/unmount"] !== undefined) return undefined;
   const [had, has] = [mountsOf(before), mountsOf(after)];
   for (const file of files) {
@@ -53,7 +53,7 @@ function findLostPath(before: Live, after: Live): string | undefined {
   return undefined;
 }
 
-// reference/consequences.md: "`slipway/prune: "true"` on the child or the claim for the next two"
+// reference/instances.md: "`slipway/prune: "true"` on the child or the claim for the next two"
 export const losesReplicas = (before: Live, after: Live) =>
   after.spec.replicas < before.spec.replicas && ![before, after].some(isDisposable);
 
@@ -121,7 +121,7 @@ export class Disks {
     };
     const [had, has] = [mountsOf(before), mountsOf(after)];
     const [from, to] = [before.spec.replicas, after.spec.replicas];
-    // reference/consequences.md: "A tenant's own edit may, and its plan says so."
+    // reference/instances.md: "Only a tenant's own edit or deletion removes data"
     if (!isAlike(had, has)) {
       this.#world.log(`${nameOf(after)} mounts ${JSON.stringify(has)}`);
       const isAsked = this.#spend(after, layoutOf(after));
@@ -149,9 +149,9 @@ export class Disks {
     const subject = `${nameOf(holder)} (${stateOf(holder)}: ${messageOf(holder)})`;
     const [last, move] = [this.#settled.get(uid), world.moves.of(app)];
     if (differs && last && last.move === move) world.fail(editRule, subject);
-    // reference/consequences.md: "the revision is rejected before any instance has it"
+    // reference/instances.md: "the revision is rejected before any instance has it"
     if (differs && last && isForeseeable(world, app, last)) world.fail(checkRule, subject);
-    // reference/consequences.md: "the rest of the change is made, but the child or the replicas stay, and the instance's message says so"
+    // reference/instances.md: "the rest of the change is made, but the child or the replicas stay, and the instance's message says so"
     if (differs && !messageOf(holder)?.includes(`-${live.metadata.name}-`))
       world.fail("an instance names the claims that it keeps", subject);
     if (!differs) this.#settled.set(uid, { atMs: Date.now(), app, move, definition: world.definition });
@@ -160,7 +160,7 @@ export class Disks {
     return { isRefused };
   }
 
-  // reference/consequences.md: "An instance that an undo would take off its claim stays on the withdrawn revision."
+  // reference/instances.md: "An instance that an undo would take off its claim stays on the withdrawn revision."
   declinesUndo(app: Live): boolean {
     const world = this.#world;
     const { namespace, name = "" } = app.metadata;

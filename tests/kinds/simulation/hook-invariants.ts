@@ -27,14 +27,13 @@ export function runsHooks(world: World): void {
   const onApp = (app: Live, isGone: boolean) => {
     const { uid, annotations, finalizers = [], deletionTimestamp } = app.metadata;
     const hasObjects = ["ConfigMap", "Secret", "Deployment"].some((kind) => world.find(kind, app.metadata));
-    // reference/hooks.md: "An instance is adopted, restored or copied, or a revision adds install hooks. | No install hooks"
+    // reference/hooks.md: "No install hooks run if an instance is adopted, restored or copied under its name, or if a revision adds them."
     const life = lives.get(uid) ?? { isNew: annotations === undefined && !hasObjects, runs: {} };
     lives.set(uid, life);
     const web = world.find("Deployment", app.metadata);
     // reference/hooks.md: "A child gets the second owner a moment after it is created or restored, and a foreground deletion in that moment takes it before the hooks."
     life.isExposed ||= finalizers.includes("foregroundDeletion") && !life.isDeleted && !(web && isHeld(web));
-    // reference/hooks.md: "`--cascade=orphan` | Does not run | Does not run"
-    // reference/hooks.md: "The finalizers are removed by hand | Does not run | Does not run"
+    // reference/hooks.md: "`--cascade=orphan`, or the finalizers are removed by hand | Does not run | Does not run"
     // reference/hooks.md: "with `slipway/hook=skip` to go on without that hook"
     life.isExcused ||= finalizers.includes("orphan") || world.stripped.has(uid) || world.skipsHooks.has(uid);
     life.isDeleted = deletionTimestamp !== undefined;
@@ -47,7 +46,7 @@ export function runsHooks(world: World): void {
   };
 
   const onJob = (before: Live | undefined, job: Live, hook: string, { runs }: Life) => {
-    // reference/hooks.md: "Only the hooks for both an install and an upgrade are repeated."
+    // reference/hooks.md: "only the hooks for both an install and an upgrade are repeated"
     if (before === undefined && runs[hook] && !events[hook as keyof typeof events].includes("upgrade"))
       world.fail("no hook is repeated", `${keyOf(job.metadata)} had succeeded`);
     if (job.status?.succeeded === 1) runs[hook] = [...(runs[hook] ?? []), versionOf(job)];

@@ -25,7 +25,7 @@ export function checkRolloutAtRest(world: World): void {
 
 /** Whether an instance lacks the latest revision of its kind, and is not left out of the rollout. */
 function lags(world: World, instance: Live): boolean {
-  // reference/instances.md: "Is paused, or in a namespace of `rollout.hold` | It keeps its revision."
+  // reference/instances.md: "A paused or held instance keeps its revision"
   // troubleshooting.md: "The instance is held, paused or skipped"
   if (world.moves.presentSinceMs(instance) === Infinity) return false;
   if (withdrawnOf(world.definition).includes(instance.status?.revision) && world.disks.declinesUndo(instance))
@@ -39,9 +39,9 @@ function waitsAtGate(world: World, app: Live): boolean {
   const earlier = world.all("App").filter((each) => stageOf(world, each) < stage);
   const isProof = (each: Live) => each.status?.revision === revision && stateOf(each) === "True Ready";
   return (
-    // reference/stages.md: "Lets no further wave begin, also of later revisions, until `kinds resume` or `kinds undo`."
+    // reference/stages.md: "lets no further wave begin, also of later revisions, until `kinds resume` or `kinds undo`"
     world.operator.pausedSinceMs < Infinity ||
-    // reference/stages.md: "The stage begins only after `slipway kinds approve`."
+    // reference/stages.md: "the stage begins only after `slipway kinds approve`"
     lacksApproval(world, app, revision) ||
     // reference/stages.md: "The instances of that namespace join a wave only during the window."
     // reference/stages.md: "Any other stalled instance waits for its stage, and for the kinds that it nests, but not for its own window."
@@ -58,11 +58,11 @@ function waitsWithVault(world: World, app: Live): boolean {
   const vault = world.nestedIn(app);
   if (vault === undefined || !lags(world, vault)) return false;
   const { revision } = world.definitionOf("Vault")?.status ?? {};
-  // reference/stages.md: "A tree waits for its window as a whole."
+  // reference/stages.md: "A tree waits as a whole"
   return lacksApproval(world, vault, revision) || isClosed(world, vault, revision);
 }
 
-// reference/instances.md: "The kind has one instance. | It moves at once, and those that are ordered later wait for its proof."
+// reference/instances.md: "A kind's only instance moves at once, and instances that are ordered later wait for its proof."
 function awaitsOnlyInstance(world: World, app: Live): boolean {
   const { definition, moves, operator } = world;
   const { revision, rollout } = definition.status;

@@ -118,7 +118,7 @@ export class Moves {
     const isLeftOut =
       spec?.rollout?.hold?.includes(namespace) || this.#world.operator.decisionsOn(status?.revision).skipped.has(key);
     const root = this.#world.rootOf(instance);
-    // reference/instances.md: "The root is paused, or its kind holds the namespace. | The whole tree keeps its revisions."
+    // reference/instances.md: "If the root is paused, or its kind holds the namespace, the whole tree keeps its revisions."
     const isRootAway = root.kind !== instance.kind && this.presentSinceMs(root) === Infinity;
     const isAway = isGone || isGoing(instance) || isPaused(instance) || isLeftOut || isRootAway;
     const sinceMs = this.presentSinceMs(instance);

@@ -83,7 +83,7 @@ function checkStores(world: World, instance: Live, children: readonly Live[]): v
 function expectationOf(world: World, instance: Live): { state: string; children?: Live[] } {
   const { namespace, name = "", deletionTimestamp } = instance.metadata;
   if (deletionTimestamp !== undefined) return { state: "gone" };
-  // reference/instances.md: "The instance has the annotation `slipway/paused`. | No child is changed"
+  // reference/instances.md: "While an instance has the annotation `slipway/paused`, no child is changed"
   if (isPaused(instance)) return { state: "Unknown Paused" };
   const revision = world.find("ControllerRevision", { namespace: kindsNamespace, name: instance.status?.revision });
   if (revision === undefined) return { state: "on a stored revision" };
@@ -102,7 +102,7 @@ function expectationOf(world: World, instance: Live): { state: string; children?
   const liveOf = ({ kind, metadata }: Live) => world.find(kind, { namespace, name: metadata.name });
   // troubleshooting.md: "An object with a child's name is not this instance's. No child is added."
   if (children.map(liveOf).some(isForeign)) return { state: "False NotOwned, stalled" };
-  // reference/instances.md: "The server rejects a child. | Children that do not need it are still applied. Nothing is pruned or recreated, except to make room in a quota."
+  // reference/instances.md: "The children that do not need it are still applied. Nothing is pruned or recreated, except to make room in a quota."
   if (children.some((each) => each.kind === "ConfigMap" && !liveOf(each)) && isFull(world, namespace))
     return { state: "False ApplyFailed, stalled" };
   // reference/workloads.md: "If its check could not foresee that, the nested instance stalls with its children unchanged."
@@ -163,7 +163,7 @@ function awaitsReadiness(world: World, instance: Live, live: Live): boolean {
 function awaitsChange(world: World, instance: Live, live: Live): boolean {
   const { gate, needs } = world.specs.get(keyOf(instance.metadata)) ?? {};
   const { revision, reconciled } = instance.status;
-  // reference/instances.md: "If its render reads anything beside the spec and config, or was built by a release that does not record its reads, pruning waits for the next edit or revision."
+  // reference/instances.md: "If its render reads anything beside the spec and config, or an early Slipway has built it, pruning waits for the next edit or revision."
   const mayVary = gate !== undefined || needs || world.moves.configOf(revision).release === silentRelease;
   const version = `${instance.metadata.uid} ${instance.metadata.generation} ${revision}`;
   if (!isInherited(world, live) || !mayVary) return false;

@@ -22,7 +22,7 @@ function movesInnerFirst(world: World): void {
     if (instance.kind !== "App" || from === undefined || hasTier(from) || !hasTier(revision)) return;
     const vault = world.nestedIn(instance);
     const { caughtUpMs } = world.controller;
-    // reference/instances.md: "Is paused, or in a namespace of `rollout.hold` | It keeps its revision."
+    // reference/instances.md: "A paused or held instance keeps its revision"
     if (vault === undefined || moves.presentSinceMs(vault) > caughtUpMs || hasTier(vault.status?.revision)) return;
     // reference/instances.md: "a fix for a broken tree does not wait"
     if (!worked && publishedMs > caughtUpMs) return;
@@ -30,7 +30,7 @@ function movesInnerFirst(world: World): void {
   });
 }
 
-// reference/instances.md: "The root is paused, or its kind holds the namespace. | The whole tree keeps its revisions."
+// reference/instances.md: "If the root is paused, or its kind holds the namespace, the whole tree keeps its revisions."
 function staysWithRoot(world: World): void {
   /** By the uid of an App, since when it has been paused or held. */
   const keptSince = new Map<string | undefined, number>();

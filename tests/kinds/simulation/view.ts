@@ -7,7 +7,7 @@ const pick = (from: Live | undefined, ...names: string[]) =>
 /** The manual names these annotations, but their content is the controller's own. */
 const isRecord = (name: string) => /^slipway\/(rollout|hook-run|parent-hook|awaited-holds|(.*-)?record)$/.test(name);
 
-// reference/instances.md: "`status.revision` names the revision of the kind's code that the instance runs"
+// reference/instances.md: "`status.revision` names the revision that the instance runs"
 // reference/instances.md: "`status.reconciled.findings` has the content of the message as values"
 // reference/hooks.md: "`status.reconciled.actions` show the offered actions and the recent runs"
 const ofInstance = ({ reconciled, ...status }: Live) => ({

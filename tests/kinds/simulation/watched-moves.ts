@@ -27,7 +27,7 @@ export class WatchedMoves {
       if (conditionOf(world.definition, "Ready")?.reason !== "RolloutStopped") this.#blamed.clear();
       else for (const each of this.#open) if (each.downSinceMs < Infinity) this.#blamed.add(each);
     });
-    // reference/instances.md: "Has stopped a rollout that you `resume` | It is excused: it keeps the revision, and may stay down."
+    // reference/instances.md: "`resume` *excuses* the instances that have stopped the rollout: they keep the revision, and may stay down."
     world.operator.onResume(() => {
       for (const move of this.#open)
         if (this.#blamed.has(move) || stateOf(move.instance) !== "True Ready") this.#excuse(move);
@@ -47,9 +47,9 @@ export class WatchedMoves {
   counted(revision: string): Move[] {
     const { moves, controller } = this.#world;
     return moves.to(revision).filter((move) => {
-      // reference/instances.md: "The instance is deleted, paused or held too early. | Another takes its place"
+      // reference/instances.md: "If the first instance is deleted, paused or held too early, another takes its place"
       if (moves.presentSinceMs(move.instance) > Math.max(move.atMs, controller.caughtUpMs)) return false;
-      // reference/instances.md: "A later failure does not count, once another instance of its stage has proved the revision."
+      // reference/instances.md: "a failure after a tenant's edit counts until another instance of the stage has proved the revision"
       if (move.isEdited && (moves.completed.has(revision) || this.isProved(revision, move))) return false;
       return this.#open.has(move);
     });
@@ -69,8 +69,8 @@ export class WatchedMoves {
     this.#open.add(move);
     const last = moves.of(move.instance);
     const isBroken = last && this.#owed.has(last) && last.downSinceMs < Infinity && !last.isEdited;
-    // reference/instances.md: "Was not ready, unless a bad revision broke it | It goes last, is skipped if it does not report within two minutes, and never counts as down."
-    // reference/instances.md: "Has no child that the revision changes | It never counts as down."
+    // reference/instances.md: "Was down for a reason of its own | last | no | no"
+    // reference/instances.md: "Was ready, and keeps the same children | third | yes | no"
     if ((move.wasReady && move.changes) || (isBroken && !moves.completed.has(move.from))) this.#owed.add(move);
   }
 
@@ -78,7 +78,7 @@ export class WatchedMoves {
     const { revision } = after?.status ?? {};
     if (revision !== before.status?.revision) this.#open.clear();
     if (after === undefined || revision === undefined) return;
-    // reference/workloads.md: "Pods fail some time after they are ready, later than the last wave. | A longer `rollout.minReadySeconds`"
+    // reference/workloads.md: "Pods fail after the last wave has passed. | A longer `rollout.minReadySeconds`"
     const { flaw, only } = this.#world.moves.configOf(revision);
     const isCaught = flaw === "crashes later" && only === undefined && after.spec.rollout.minReadySeconds > 0;
     this.#unprovable.set(revision, isCaught && this.#unprovable.get(revision) !== false);
