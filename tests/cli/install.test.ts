@@ -8,6 +8,7 @@ import { type JsonObject, type KubernetesObject, objectAt, objectsAt, textsAt } 
 import { refOf } from "@slipway/objects/cluster";
 import { readManifests } from "@slipway/objects/yaml";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { slipwayVersion } from "../../packages/cli/src/version.ts";
 import { preparePart } from "../../packages/install/src/index.ts";
 import { instanceCrd } from "../../packages/kinds/src/definition/instance-crd.ts";
 import { ca } from "../dashboard/company.ts";
@@ -213,6 +214,9 @@ test("doctor says why the server's pods are not ready", async () => {
 });
 
 const controller = { ...deployment, namespace: "slipway-kinds", name: "slipway-controller" };
+const ours = `a_v${slipwayVersion}`;
+/** As the releases that call themselves 0.1.0 write it. */
+const earlierHolder = "slipway-controller-5d8f7-x2x4k_7d444840-9dc0-41d1-b245-5ffdce74fad2";
 const healthy = { code: 0, text: "No problems found.\n" };
 
 async function setLease(holderIdentity: string, renewTime = "2999-01-01T00:00:00.000000Z"): Promise<void> {
@@ -233,7 +237,7 @@ test("doctor checks the pods and the Lease of the controller, and the server onl
   expect(await slipway("doctor")).toMatchObject({ code: 1, text: expect.stringContaining("nobody holds it") });
   await setLease("a", "2001-01-01T00:00:00.000000Z");
   expect(await doctor()).toContain("a has not renewed it since 2001-01-01");
-  await setLease("a");
+  await setLease(ours);
   expect(await slipway("doctor")).toEqual(healthy);
   await cluster.client.delete(controller); // as with a controller outside the cluster
   expect(await slipway("doctor")).toEqual(healthy);
@@ -266,7 +270,7 @@ test("doctor offers both installations where there is none, and checks a server 
 test("doctor and explain say why nothing acts on an instance", async () => {
   await slipway(`${install} --kinds`, "deployments");
   await makeAvailable(controller);
-  await setLease("a");
+  await setLease(ours);
   const names = { group: "example.com", version: "v1", kind: "Site", plural: "sites", scope: "Namespaced" } as const;
   const spec = { ...names, format: 1, schema: { spec: { type: "object" } }, creates: [], bundle: "" } as const;
   await cluster.client.create(instanceCrd(spec));
@@ -293,7 +297,7 @@ test("doctor and explain say why nothing acts on an instance", async () => {
 test("doctor warns of instances that are down before they stall, but not of deleted ones", async () => {
   await slipway(`${install} --kinds`, "deployments");
   await makeAvailable(controller);
-  await setLease("a");
+  await setLease(ours);
   const names = { group: "example.com", version: "v1", kind: "Site", plural: "sites", scope: "Namespaced" } as const;
   const spec = { ...names, format: 1, schema: { spec: { type: "object" } }, creates: [], bundle: "" } as const;
   await cluster.client.create(instanceCrd(spec));
@@ -323,7 +327,7 @@ test("doctor warns of instances that are down before they stall, but not of dele
 test("doctor names the KindDefinitions that are not ready", async () => {
   await slipway(`${install} --kinds`, "deployments");
   await makeAvailable(controller);
-  await setLease("a");
+  await setLease(ours);
   const names = { group: "example.com", version: "v1", kind: "Site", plural: "sites", scope: "Namespaced" };
   const definition = await cluster.client.create({
     apiVersion: `${kindDefinitionKind.group}/${kindDefinitionKind.version}`,
@@ -371,9 +375,9 @@ test("doctor notices the role and the CRD of release a745aaa0, and one command u
   const released = join(import.meta.dirname, "golden/a745aaa0-controller.yaml");
   await slipway(`apply ${released} --set slipway-controller -n slipway-kinds --yes --no-wait`);
   await makeAvailable(controller);
-  await setLease("a");
+  await setLease(earlierHolder);
   expect((await slipway("doctor")).text).toMatch(
-    /^warning: CustomResourceDefinition\S+: .* lacks the fields of format 5\n.*--kinds --image IMAGE\nwarning: ClusterRole\S+: .* lacks the rights to list persistentvolumeclaims,/,
+    /^warning: Lease.* is Slipway 0\.1\.0, .*\n.*\nwarning: CustomResourceDefinition\S+: .* lacks the fields of format 5\n.*--kinds --image IMAGE\nwarning: ClusterRole\S+: .* lacks the rights to list persistentvolumeclaims,/,
   );
   const upgrade = await slipway("install --kinds --image example.com/slipway:2 --yes --no-wait");
   expect(upgrade).toEqual({
@@ -381,7 +385,28 @@ test("doctor notices the role and the CRD of release a745aaa0, and one command u
     text: expect.stringContaining('"example.com/slipway:1" → "example.com/slipway:2"'),
   });
   await makeAvailable(controller);
+  await setLease(ours);
   expect(await slipway("doctor")).toEqual(healthy);
+});
+
+test.for([
+  `example.com/slipway:${slipwayVersion}`,
+  "example.com/ours:7.3.1",
+  `example.com/ours@sha256:${"a".repeat(64)}`,
+])("doctor compares its version with that of the running controller, whatever %s suggests", async (image) => {
+  await slipway(`install --kinds --image=${image} --yes --no-wait`);
+  await makeAvailable(controller);
+  const doctorWith = (holder: string) => setLease(holder).then(() => slipway("doctor"));
+  const differs = (version: string, remedy: string) => ({
+    code: 0,
+    text: `warning: Lease/slipway-kinds/slipway-controller: the controller that holds it is Slipway ${version}, but this command is ${slipwayVersion}\n  ${remedy}\n`,
+  });
+  const upgrade = `Push an image of ${slipwayVersion} under a new tag, and run: slipway install --kinds --image IMAGE`;
+  expect(await doctorWith(ours)).toEqual(healthy);
+  expect(await doctorWith(earlierHolder)).toEqual(differs("0.1.0", upgrade));
+  expect(await doctorWith("a_v0.100.0")).toEqual(differs("0.100.0", "Upgrade the slipway command to 0.100.0."));
+  await cluster.client.delete(controller);
+  expect(await doctorWith(earlierHolder)).toEqual(differs("0.1.0", "Restart slipway controller with this command."));
 });
 
 const folder = kindFolder();

@@ -307,6 +307,7 @@ test("slipway controller sets a cluster up, and uninstalling keeps definitions a
     const applied = await slipway("apply note.ts");
     expect(applied.code, applied.all).toBe(0);
     expect(controller.stderr()).toMatch(/^connecting to https:\S+ \(context \S+\)\n\S+: created/);
+    expect((await slipway("doctor")).stdout, "the controller tells its version").not.toContain("Lease");
     await order(cluster.client, "a");
     const url = /http:\/\/127\.0\.0\.1:\d+/.exec(controller.stdout())?.[0];
     expect((await fetch(`${url}/readyz`)).status).toBe(200);
@@ -390,7 +391,9 @@ test("kinds status, history and doctor say what has gone wrong, and agree", asyn
   await expect
     .poll(async () => (await slipway("kinds status")).stdout)
     .toMatch(/Note +Complete +2\/4 +4\/4 +2 +notes-/);
-  expect((await slipway("doctor")).stdout).toContain("2 of 4 instances stalled, such as default/c (RenderFailed)");
+  const findings = (await slipway("doctor")).stdout;
+  expect(findings).toContain("2 of 4 instances stalled, such as default/c (RenderFailed)");
+  expect(findings, "slipway dev has the command's version").not.toContain("Lease");
 
   const ctrlC = new AbortController();
   const watching = start("kinds status Note --watch", ctrlC.signal);

@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { slipwayVersion } from "../../packages/cli/src/version.ts";
 import { chromiumPath } from "../../scripts/chromium.mjs";
 import {
   ensureSlipwayImage,
@@ -60,7 +61,7 @@ describe.skipIf(chromiumPath === undefined || namedContext !== undefined)(
       async function follow(blocks: readonly Block[]): Promise<void> {
         for (const { text, printed } of blocks) {
           const own = text
-            .replace("registry.example.com/slipway:0.1.0", images.slipway)
+            .replace(`registry.example.com/slipway:${slipwayVersion}`, images.slipway)
             .replace("https://login.example.com", provider.issuer)
             .replace("https://platform.example.com", publicUrl)
             .replace("the-secret-of-the-client", JSON.stringify(loginEnv.SLIPWAY_OIDC_CLIENT_SECRET));

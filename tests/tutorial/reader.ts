@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { cp, readFile, symlink, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished } from "vitest";
+import { slipwayVersion } from "../../packages/cli/src/version.ts";
 import { images, type RealCluster } from "../../testbed/src/index.ts";
 import { User } from "../start/user.ts";
 import { findProgram } from "../support/find-program.ts";
@@ -17,7 +18,7 @@ const servers: Readonly<Record<string, RegExp>> = {
 const newTerminal = 'export PATH="$HOME/global/bin:$PATH" no_proxy="127.0.0.1,$no_proxy"';
 const publicImages = {
   "docker.io/nginxinc/nginx-unprivileged:1.29": images.web,
-  "registry.example.com/slipway:0.1.0": images.slipway,
+  [`registry.example.com/slipway:${slipwayVersion}`]: images.slipway,
 };
 
 /** A user who follows the tutorial. The commands run as they are written, except that servers take free ports. */

@@ -1,5 +1,5 @@
-/** Slipway's version, shared by its packages. */
-export const slipwayVersion = "0.1.0";
+/** Slipway's version. A test keeps it equal to that of the packages, and no other source names it. */
+export const slipwayVersion = "0.2.0";
 
 /** The Kubernetes version that the server emulates, which clients use to check for version skew. */
 const kubernetesVersion = { major: "1", minor: "36" } as const;

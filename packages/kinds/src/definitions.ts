@@ -2,7 +2,14 @@
 
 export { healthChecksFor, withSyncOptions } from "./definition/argo-cd.ts";
 export { namingOf, readCatalogNote } from "./definition/catalog-note.ts";
-export { controllerLease, controllerName, controllerObjects, controllerSet } from "./definition/controller-objects.ts";
+export {
+  controllerLease,
+  controllerName,
+  controllerObjects,
+  controllerSet,
+  holderIdentity,
+  versionOfHolder,
+} from "./definition/controller-objects.ts";
 export { crdsFor } from "./definition/crds-for.ts";
 export { savedAnnotation, withdrawnOf } from "./definition/definition-status.ts";
 export { installedFormat } from "./definition/format.ts";

@@ -5,6 +5,7 @@ import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { type ClusterFlags, openCluster } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { formatData } from "../output/data.ts";
+import { slipwayVersion } from "../version.ts";
 import { addInstallationFlags, inUsualPlace } from "./install.ts";
 
 interface DoctorFlags extends ClusterFlags {
@@ -23,7 +24,12 @@ export const doctorCommand: CliCommand = {
 async function doctor(flags: DoctorFlags, host: CliHost): Promise<ExitCode> {
   await using cluster = await openCluster(inUsualPlace(flags), [], host);
   const { client, set } = cluster;
-  const findings = await examineInstallation({ client, namespace: set.namespace, now: host.server.now() });
+  const findings = await examineInstallation({
+    client,
+    namespace: set.namespace,
+    now: host.server.now(),
+    version: slipwayVersion,
+  });
   host.stdout.write(flags.output === "text" ? formatFindings(findings) : formatData(findings, flags.output));
   return findings.some(({ severity }) => severity === "error") ? exitCodes.failure : exitCodes.success;
 }

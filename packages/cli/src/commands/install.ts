@@ -77,7 +77,7 @@ export const installCommand: CliCommand = {
       )
       .addHelpText(
         "after",
-        "\nExamples:\n  slipway install --image registry.example.com/slipway:0.1.0\n  slipway install --kinds --image registry.example.com/slipway:0.1.0\n",
+        `\nExamples:\n  slipway install --image registry.example.com/slipway:${slipwayVersion}\n  slipway install --kinds --image registry.example.com/slipway:${slipwayVersion}\n`,
       )
       .action((flags: InstallFlags, command: Command) => {
         const given = <Name extends keyof InstallFlags>(name: Name): InstallFlags[Name] | undefined =>

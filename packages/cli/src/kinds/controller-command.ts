@@ -4,7 +4,7 @@ import { hostWithTimers, runAsLeader } from "@slipway/controller";
 import { leases } from "@slipway/controller/kinds";
 import { connect } from "@slipway/deploy/node";
 import { KindsController, type Transition } from "@slipway/kinds/controller";
-import { controllerLease } from "@slipway/kinds/definitions";
+import { controllerLease, holderIdentity } from "@slipway/kinds/definitions";
 import { asControllerAccount, printable, setUpController } from "@slipway/kinds/operations";
 import { ControllerMetrics, serveProbes } from "@slipway/kinds/probes";
 import { createRenderer } from "@slipway/kinds/sandbox";
@@ -14,6 +14,7 @@ import { aborted, watchIdleMs } from "../flags/server-flags.ts";
 import { type ConnectionFlags, connectOptions, readContext } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { type LogSettings, serverLog } from "../logs/server-log.ts";
+import { slipwayVersion } from "../version.ts";
 
 export interface ControllerFlags extends ConnectionFlags {
   readonly bindAddress: string;
@@ -78,7 +79,7 @@ export async function runKindsController(flags: ControllerFlags, cli: CliHost): 
     host,
     lease: controllerLease,
     lagMs: performance.now() - setUpMs,
-    identity: `${hostname()}_${server.uuid()}`,
+    identity: holderIdentity(`${hostname()}_${server.uuid()}`, slipwayVersion),
   });
   cli.stdout.write(`Slipway controller, with /healthz, /readyz and /metrics on ${probes.url}\n`);
   await aborted(signal);

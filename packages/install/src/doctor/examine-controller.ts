@@ -1,6 +1,7 @@
 /** The checks of `slipway doctor` for the controller of kinds. */
 import { hasReason } from "@slipway/controller";
 import { leases } from "@slipway/controller/kinds";
+import { serverVersionOf } from "@slipway/deploy/internal";
 import {
   controllerLease,
   controllerName,
@@ -9,6 +10,7 @@ import {
   type KindDefinition,
   kindDefinitionKind,
   kindsNamespace,
+  versionOfHolder,
 } from "@slipway/kinds/definitions";
 import {
   countInstances,
@@ -26,12 +28,17 @@ import { checkPods, type Workload } from "./examine-pods.ts";
 import { type Checks, error, type Finding, type Installation, warning } from "./finding.ts";
 
 const workload: Workload = { name: controllerName, role: "controller", install: "slipway install --kinds" };
+const deploymentRef = { ...deploymentKind, namespace: kindsNamespace, name: controllerName };
+const leaseRef = { ...leases, ...controllerLease };
+/** What every release calls itself whose controller has no version in the Lease. */
+const unnamedVersion = "0.1.0";
 const readLog = `kubectl logs -n ${kindsNamespace} -l app=${controllerName}`;
 
 export const controllerChecks: Checks = {
   "controller pods": ({ client }) => checkPods({ client, namespace: kindsNamespace }, workload),
   "controller Lease": checkLease,
   "controller version": checkVersion,
+  "controller CRD and roles": checkObjects,
   KindDefinitions: checkKindDefinitions,
   "unpublished kinds": checkUnpublishedKinds,
 };
@@ -41,11 +48,7 @@ export const controllerChecks: Checks = {
  * because uninstalling keeps it.
  */
 export async function hasController(installation: Installation): Promise<boolean> {
-  const deployment = await installation.client.get({
-    ...deploymentKind,
-    namespace: kindsNamespace,
-    name: controllerName,
-  });
+  const deployment = await installation.client.get(deploymentRef);
   if (deployment !== undefined || (await leaseProblem(installation)) === undefined) return true;
   const { client } = installation;
   return (await servesKindDefinitions(client)) && (await client.listMetadata(kindDefinitionKind)).items.length > 0;
@@ -57,7 +60,7 @@ export async function servesKindDefinitions(client: KubeClient): Promise<boolean
 }
 
 async function leaseProblem({ client, now }: Installation): Promise<string | undefined> {
-  const lease = await client.get({ ...leases, ...controllerLease });
+  const lease = await client.get(leaseRef);
   if (lease === undefined) return "not found";
   const holder = printable(textAt(lease, "spec", "holderIdentity"));
   if (holder === "") return "nobody holds it";
@@ -120,8 +123,26 @@ async function checkInstances(definition: KindDefinition, client: KubeClient): P
   }
 }
 
+/** Goes by the controller that leads, because an image's name need not tell its version. */
+async function checkVersion({ client, now, version }: Installation): Promise<Finding[]> {
+  const lease = await client.get(leaseRef);
+  if (version === undefined || lease === undefined || !isHeld(lease, now)) return [];
+  const named = versionOfHolder(textAt(lease, "spec", "holderIdentity"));
+  // The controller of `slipway dev` is part of its server.
+  const embedded = named ? undefined : /-slipway\.(.+)/.exec((await serverVersionOf(client, {})) ?? "")?.[1];
+  const running = printable(named ?? embedded ?? unnamedVersion);
+  if (running === version) return [];
+  const problem = `${formatReference(leaseRef)}: the controller that holds it is Slipway ${running}, but this command is ${version}`;
+  if (running.localeCompare(version, "en", { numeric: true }) > 0)
+    return [warning(problem, `Upgrade the slipway command to ${running}.`)];
+  if (embedded !== undefined) return [warning(problem, "Restart slipway dev with this command.")];
+  if ((await client.get(deploymentRef)) === undefined)
+    return [warning(problem, "Restart slipway controller with this command.")];
+  return [warning(problem, `Push an image of ${version} under a new tag, and run: ${workload.install} --image IMAGE`)];
+}
+
 /** A new image alone leaves the CRD and the roles as they were. */
-async function checkVersion({ client }: Installation): Promise<Finding[]> {
+async function checkObjects({ client }: Installation): Promise<Finding[]> {
   const findings: Finding[] = [];
   for (const wanted of controllerObjects.filter(({ kind }) => /Role$|Definition$/.test(kind))) {
     const live = await client.get(refOf(wanted));

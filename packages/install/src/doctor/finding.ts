@@ -13,6 +13,8 @@ export const warning = (problem: string, remedy: string): Finding => ({ severity
 
 export interface Installation extends InstallationPlace {
   readonly now: Date;
+  /** That of the command. @default the controller's version is not checked */
+  readonly version?: string | undefined;
 }
 
 /** Checks by name. Causes come before their effects. */

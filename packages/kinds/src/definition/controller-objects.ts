@@ -9,6 +9,18 @@ type Place = { readonly namespace: string; readonly name: string };
 
 export const controllerLease: Place = { namespace: kindsNamespace, name: controllerName };
 
+/**
+ * How a controller names itself in the Lease. Its version is part of the name, because an earlier release that takes the Lease
+ * over replaces the name, but would keep an annotation.
+ */
+export function holderIdentity(name: string, version: string): string {
+  return `${name}_v${version}`;
+}
+
+export function versionOfHolder(identity: string): string | undefined {
+  return /_v(\d+\.\d+\.\d+[\w.+-]*)$/.exec(identity)?.[1];
+}
+
 /** The set of `slipway install --kinds`. */
 export const controllerSet: Place = { namespace: kindsNamespace, name: controllerName };
 
