@@ -10,36 +10,76 @@ const prose = (text: string) => text.replace(/\s+/g, " ").replace(/[<*]/g, "\\$&
 const code = (text: string) => `\`${text}\``;
 const item = (name: string, meaning: string) => `- ${code(name)}: ${prose(meaning)}`;
 
-/** @param described the command under which each item has been written, so that shared arguments and flags appear once */
-function section(command: Command, path: string, described: Map<string, string>): string[] {
+/** An argument or a flag. Commands share it if its text is the same. */
+interface Entry {
+  readonly label: string;
+  readonly text: string;
+}
+
+/** The entries of the commands that the page has so far. */
+type Written = Map<string, readonly Entry[]>;
+
+const standardFlag =
+  /^--(?:tls|authentication|authorization|requestheader|audit|egress|client-ca|\w+-admission|admission)-/;
+const standardFlags = "Its `--help` also describes these usual flags of an aggregated API server:";
+
+const link = (label: string, command: string) => `[${code(label)}](#${command.replaceAll(" ", "-")})`;
+const isAmong = (entries: readonly Entry[], { text }: Entry) => entries.some((each) => each.text === text);
+
+function shorten(meaning: string): string {
+  return meaning
+    .replace(/ \(default: (?:false|\[\])\)$/, "")
+    .replace(/^output format \(choices: (.*?)(?:, default: (.*))?\)$/, (_, choices, usual) =>
+      choices.replace(usual, "$& (default)").replaceAll('"', ""),
+    );
+}
+
+function entriesOf(command: Command): Entry[] {
   const help = command.createHelp();
-  const name = `${path} ${command.name()}`;
   const options = help.visibleOptions(command).filter(({ long }) => long !== "--help");
-  const entries = [
+  return [
     ...help
       .visibleArguments(command)
       .map((each) => ({ label: each.name(), text: item(each.name(), each.description) })),
     ...options.map((each) => ({
       label: each.long ?? each.flags,
-      text: item(each.flags, help.optionDescription(each).replace(/ \(default: (?:false|\[\])\)$/, "")),
+      text: item(each.flags, shorten(help.optionDescription(each))),
     })),
   ];
-  const items: string[] = [];
-  const shared: string[] = [];
-  for (const { label, text } of entries) {
-    const first = described.get(text);
-    if (first === undefined) items.push(text);
-    else shared.push(`[${code(label)}](#${first.replaceAll(" ", "-")})`);
-    described.set(text, first ?? name);
-  }
-  const children = help.visibleCommands(command).filter((child) => child.name() !== "help");
+}
+
+/** Names what a command shares with earlier ones, by way of the most similar command if that is shorter than a list. */
+function formatShared(shared: readonly Entry[], all: readonly Entry[], written: Written): string {
+  const firstWith = (entry: Entry) => [...written].find(([, entries]) => isAmong(entries, entry))?.[0] ?? "";
+  const list = (entries: readonly Entry[]) => entries.map((each) => link(each.label, firstWith(each))).join(", ");
+  const ways = [...written].map(([name, entries]) => {
+    const lacking = entries.filter(({ label }) => !all.some((each) => each.label === label));
+    const except = lacking.length === 0 ? "" : ` except ${lacking.map(({ label }) => code(label)).join(", ")}`;
+    const more = shared.filter((each) => !isAmong(entries, each));
+    return `what ${link(name, name)} takes${except}${more.length === 0 ? "" : `; and ${list(more)}`}`;
+  });
+  const words = (text: string) => text.split(" ").length;
+  return ways.reduce((best, way) => (words(way) < words(best) ? way : best), list(shared));
+}
+
+function section(command: Command, path: string, written: Written): string[] {
+  const name = `${path} ${command.name()}`;
+  const standard = entriesOf(command).filter(({ label }) => name === "slipway serve" && standardFlag.test(label));
+  const entries = entriesOf(command).filter((each) => !isAmong(standard, each));
+  const shared = entries.filter((each) => isAmong([...written.values()].flat(), each));
+  const items = entries.filter((each) => !shared.includes(each)).map(({ text }) => text);
+  const takes = `It ${items.length === 0 ? "takes" : "also takes"} ${formatShared(shared, entries, written)}.`;
+  written.set(name, entries);
+  const operands = command.usage().replace(/\[(?:options|command)\] ?/g, "");
+  const children = command.createHelp().visibleCommands(command);
   return [
     `## ${name}`,
-    `\`${name} ${command.usage()}\``,
+    ...(operands === "" ? [] : [code(`${name} ${operands}`)]),
     prose(command.description()),
     ...(items.length === 0 ? [] : [items.join("\n")]),
-    ...(shared.length === 0 ? [] : [`It ${items.length === 0 ? "takes" : "also takes"} ${shared.join(", ")}.`]),
-    ...children.flatMap((child) => section(child, name, described)),
+    ...(shared.length === 0 ? [] : [takes]),
+    ...(standard.length === 0 ? [] : [`${standardFlags} ${standard.map(({ label }) => code(label)).join(", ")}.`]),
+    ...children.filter((child) => child.name() !== "help").flatMap((child) => section(child, name, written)),
   ];
 }
 
@@ -47,13 +87,13 @@ test("the page of commands is up to date", async () => {
   const program = new Command("slipway");
   for (const command of await loadCommands([]))
     command.register(program, { cwd: ".", env: {} } as CliHost, async () => {});
-  const described = new Map<string, string>();
+  const written: Written = new Map();
   const visible = program.commands.filter((each) => program.createHelp().visibleCommands(program).includes(each));
   const page = [
     "# Commands",
     generated,
-    "`slipway COMMAND --help` prints the same, with examples. See also the [exit codes](apply.md#exit-codes).",
-    ...visible.flatMap((command) => section(command, "slipway", described)),
+    "`slipway COMMAND --help` adds examples. See also the [exit codes](apply.md#exit-codes).",
+    ...visible.flatMap((command) => section(command, "slipway", written)),
   ];
   await expect(`${page.join("\n\n")}\n`).toMatchFileSnapshot("../docs/reference/commands.md");
 });

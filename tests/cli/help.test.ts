@@ -19,6 +19,12 @@ test("the first page fits a terminal, begins with kinds, and has every command i
   expect(text).not.toMatch(/^ {3}/m);
 });
 
+test("the first page names every subcommand of kinds", async () => {
+  const subcommands = (await help("kinds")).match(/(?<=^ {2})(?!help)\w\S*/gm);
+  expect(subcommands).toContain("approve");
+  expect(/^ {2}kinds +(.*)/m.exec(await help())?.[1]?.split("|")).toEqual(subcommands);
+});
+
 test.for(["apply", "plan", "diff", "rollback"])("%s groups its flags", async (command) => {
   const text = await help(command);
   expect(tooWide(text)).toEqual([]);
