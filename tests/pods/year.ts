@@ -1,6 +1,6 @@
 /**
  * What the suites of the year share: three tenants in two stages, and the count of their requests and rows. They replace the
- * controller and use fixed names, so they run only on the testbed's node. docs/a-year-in-one-test.md has the result.
+ * controller and use fixed names, so they run only on the testbed's node. docs/a-year-in-one-test.md says what they assert.
  */
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
