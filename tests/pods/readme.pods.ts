@@ -1,60 +1,85 @@
-import { mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { images, startRealCluster } from "../../testbed/src/index.ts";
 import { startServing } from "../support/dev-run.ts";
 import { firstBlockOf, isPrinted, runBlock } from "../support/guide-blocks.ts";
+import { kindFolder } from "../support/kind-folder.ts";
 import { namedContext } from "./cluster.ts";
 
 const repository = resolve(import.meta.dirname, "../..");
+const readme = readFileSync(join(repository, "README.md"), "utf8");
 const tenants = { marketing: "blog", sales: "shop", support: "wiki" };
+const folder = kindFolder();
 
-/** The names of revisions and pods follow from the build and from chance. */
-const withoutHashes = (text: string) =>
-  text.replaceAll(/\bwebapps-[0-9a-f]{10}\b/g, "REVISION").replaceAll(/\bblog-\w+-\w{5}\b/g, "POD");
+function revise(file: string, from: string, to: string): void {
+  const source = readFileSync(join(folder.path, file), "utf8");
+  expect(source).toContain(from);
+  folder.write(file, source.replace(from, to));
+}
+
+/** A pod's name is left to chance, and a line of the README that ends in ` ...` goes on in the output. */
+function isShown(printed: string, output: string): boolean {
+  const tidy = (text: string) => text.replaceAll(/\bblog-\w{6,10}-\w{5}\b/g, "POD").replaceAll(/ +/g, " ");
+  const starts = tidy(printed).match(/^.+ (?=\.\.\.$)/gm) ?? [];
+  const shorten = (line: string) => {
+    const start = starts.find((each) => line.startsWith(each));
+    return start === undefined ? line : `${start}...`;
+  };
+  return isPrinted(tidy(printed), tidy(output).replaceAll(/^.+$/gm, shorten));
+}
 
 // The run uses fixed names, which it could not leave clean in somebody's own cluster.
-test.skipIf(namedContext)("the README's run is what its module does on real pods", { timeout: 900_000 }, async () => {
-  const readme = await readFile(join(repository, "README.md"), "utf8");
-  const folder = await mkdtemp(join(tmpdir(), "slipway-readme-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  await symlink(join(repository, "node_modules"), join(folder, "node_modules"));
+test.skipIf(namedContext)("the README's run and its module work on real pods", { timeout: 900_000 }, async () => {
   await using cluster = await startRealCluster({ pods: true });
   const flags = ["--port", "0", "--kubeconfig", cluster.kubeconfig];
-  await using _controller = await startServing(folder, ["controller", ...flags], "Slipway controller");
+  await using _controller = await startServing(folder.path, ["controller", ...flags], "Slipway controller");
   const slipway = `slipway() { KUBECONFIG='${cluster.kubeconfig}' node '${repository}/packages/cli/dist/bin.js' "$@"; }`;
-  const run = (command: string) => runBlock(`${slipway}\n${command}`, folder);
+  const run = (command: string) => runBlock(`${slipway}\n${command}`, folder.path);
+  const pass = async (command: string) => {
+    const { isRefused, output } = await run(command);
+    expect(isRefused, output).toBe(false);
+  };
+  const create = (object: object) => cluster.run(["create", "-f", "-"], { input: JSON.stringify(object) });
+  const awaitReady = (kind: string) =>
+    cluster.run(["wait", "--for=condition=Ready", "--timeout=300s", "-A", "--all", kind]);
 
-  const module = firstBlockOf(readme, "ts");
-  await writeFile(join(folder, "web-app.ts"), module);
-  expect(await run("slipway apply web-app.ts --yes")).toMatchObject({ isRefused: false });
+  await pass("slipway init --platform");
+  const context = (await cluster.run(["config", "current-context"])).trim();
+  revise("package.json", '"context": "production"', `"context": "${context}"`);
+  // Shorter waits change nothing that the README shows.
+  revise("kinds/database.ts", "minReadySeconds: 30", "minReadySeconds: 5");
+  revise("kinds/web-app.ts", "minReadySeconds: 30", "minReadySeconds: 5, progressDeadlineSeconds: 60");
+  await pass("slipway apply kinds --env production --yes");
   for (const [namespace, name] of Object.entries(tenants)) {
-    const [metadata, spec] = [{ namespace, name }, { image: images.web }];
-    const input = JSON.stringify({ apiVersion: "acme.example/v1", kind: "WebApp", metadata, spec });
+    const spec = { image: images.web, migrate: ["true"], restricted: true };
     await cluster.run(["create", "namespace", namespace]);
-    await cluster.run(["create", "-f", "-"], { input });
+    await create({ apiVersion: "platform.example/v1", kind: "Site", metadata: { namespace, name }, spec });
   }
-  await cluster.run(["wait", "--for=condition=Ready", "--timeout=300s", "-A", "--all", "webapps"]);
-  const running = () => cluster.run(["get", "pods", "-A", "-lapp", "--field-selector=status.phase=Running", "-oname"]);
+  await awaitReady("sites");
+  const running = () =>
+    cluster.run(["get", "pods", "-A", "-lapp.kubernetes.io/name", "--field-selector=status.phase=Running", "-oname"]);
   const pods = await running();
+  expect(pods).toMatch(/blog-db-0.*shop-db-0.*wiki-db-0/s);
 
-  const mistake = 'name: "web", image, envFrom: [{ secretRef: { name: "tracing" } }]';
-  await writeFile(join(folder, "web-app.ts"), module.replace('name: "web", image', mistake));
+  revise("kinds/database.ts", 'concurrencyPolicy: "Forbid"', 'concurrencyPolicy: "Replace"');
+  const tracing = '{ name: "TRACING", valueFrom: { secretKeyRef: { name: "tracing", key: "url" } } }';
+  revise("kinds/web-app.ts", "ports: [{", `env: [${tracing}], ports: [{`);
   const refusals: boolean[] = [];
   for (const step of firstBlockOf(readme, "console").split(/^\$ /m).slice(1)) {
     const [command = "", ...printed] = step.replaceAll("\\\n", "").split("\n");
     const { isRefused, output } = await run(command);
-    expect.soft(isPrinted(withoutHashes(printed.join("\n")), withoutHashes(output)), output).toBe(true);
+    expect.soft(isShown(printed.join("\n"), output), output).toBe(true);
     refusals.push(isRefused);
   }
   expect(refusals).toEqual([false, true, false]);
   expect(await running()).toBe(pods);
-  const changed = await cluster.run([
-    "get",
-    "deployments",
-    "-A",
-    "-ojsonpath={.items[?(@.metadata.generation>1)].metadata.name}",
-  ]);
-  expect(changed).toBe("blog");
+  const changed = "-ojsonpath={.items[?(@.metadata.generation>1)].metadata.name}";
+  expect(await cluster.run(["get", "cronjobs,deployments,statefulsets", "-A", changed])).toBe("blog-db blog");
+
+  folder.write("web-app.ts", firstBlockOf(readme, "ts"));
+  await pass(`slipway apply web-app.ts --context ${context} --set readme --yes`);
+  const metadata = { namespace: "sales", name: "prices" };
+  await create({ apiVersion: "acme.example/v1", kind: "WebApp", metadata, spec: { image: images.web } });
+  await awaitReady("webapps.acme.example");
 });
