@@ -52,7 +52,7 @@ export const devCommand: CliCommand = {
       .description("Run a control plane in this process, without a cluster. Ctrl-C stops it.")
       .argument(
         "[path]",
-        "a kind, or a folder of kind modules, ApplicationDefinitions and CRDs; modules reload on save (default: this folder if it has a kind module, or else an example platform)",
+        "a kind, or a folder of kind modules, ApplicationDefinitions and CRDs; definitions may lie in subfolders, and modules reload on save (default: this folder if it has a kind module, or else an example platform)",
       )
       .option("--port <number>", "port on 127.0.0.1; 0 picks a free port", parsePort, 6443)
       .option(
