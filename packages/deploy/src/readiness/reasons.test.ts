@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findReason } from "./reasons.ts";
+import { findPodTrouble, findReason } from "./reasons.ts";
 
 const readerOf = (...objects: { kind: string }[]) =>
   ({ list: async ({ kind }: { kind: string }) => ({ items: objects.filter((each) => each.kind === kind) }) }) as never;
@@ -100,11 +100,13 @@ test.for([
   }
 });
 
+const lost = "web: its node b is lost or not ready (if the machine is gone for good, delete the Node)";
+
 test.for([
-  [{ Ready: "False", ContainersReady: "True" }, {}, "web: its node b is lost or not ready"],
+  [{ Ready: "False", ContainersReady: "True" }, {}, lost],
   [{ Ready: "False", ContainersReady: "True" }, { readinessGates: [{ conditionType: "balancer" }] }, undefined],
   [{ Ready: "False", ContainersReady: "False" }, {}, undefined],
-  [{ DisruptionTarget: "True" }, {}, "web: its node b is lost or not ready"],
+  [{ DisruptionTarget: "True" }, {}, lost],
 ] as const)("a pod with the conditions %j and %j has the reason %s", async ([given, spec, expected]) => {
   const conditions = Object.entries(given).map(([type, status]) => ({
     type,
@@ -119,4 +121,6 @@ test.for([
     status: { conditions },
   };
   expect(await findReason(pod, readerOf())).toBe(expected);
+  const evicted = { ...pod, metadata: { name: "web", deletionTimestamp: "2030-01-01T00:00:00Z" } };
+  expect(await findPodTrouble(evicted, readerOf(), {})).toBe(expected);
 });

@@ -116,7 +116,7 @@ export async function findPodTrouble(
 ): Promise<string | undefined> {
   if (isInstance(object)) return undefined; // its own message names it
   const isTroubled = (pod: KubernetesObject): boolean =>
-    pod.metadata.deletionTimestamp === undefined &&
+    (pod.metadata.deletionTimestamp === undefined || isOnLostNode(pod)) &&
     readinessOf(pod).state !== "ready" &&
     (troubleOf(pod) !== undefined || claimsAwaitedBy(pod).length > 0);
   const own = isCustom(object) ? podsBelow(object, isTroubled, client, options) : podsOf(object, client, options);
@@ -241,7 +241,11 @@ function isOnLostNode(pod: KubernetesObject): boolean {
 }
 
 function troubleOf(pod: KubernetesObject): Trouble | undefined {
-  if (isOnLostNode(pod)) return { rank: 0, text: `its node ${textAt(pod, "spec", "nodeName")} is lost or not ready` };
+  if (isOnLostNode(pod)) {
+    // A StatefulSet, or a Job with a podFailurePolicy, replaces no pod that may still be running.
+    const fact = `its node ${textAt(pod, "spec", "nodeName")} is lost or not ready`;
+    return { rank: 0, text: `${fact} (if the machine is gone for good, delete the Node)` };
+  }
   const status = isJsonObject(pod.status) ? pod.status : {};
   const exits = exitsOf(pod);
   const [trouble] = [status.initContainerStatuses, status.containerStatuses]

@@ -16,6 +16,8 @@ import { databaseClusterSpec } from "./specs/database-cluster.ts";
 
 const text = z.string().optional();
 const setUp = "the platform to install CloudNativePG with its Barman Cloud plugin, and to configure backupStore";
+/** These volumes of the operator and its plugin hold no data, so they need not keep an autoscaler from removing a node. */
+const scratchVolumes = { "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes": "scratch-data,plugins" };
 
 export default defineKind({
   apiVersion: "platform.example/v1",
@@ -78,7 +80,7 @@ export default defineKind({
     const cluster = new Cluster(chart, "cluster", {
       metadata: { name, labels },
       spec: {
-        inheritedMetadata: { labels },
+        inheritedMetadata: { labels, annotations: scratchVolumes },
         topologySpreadConstraints: spreadConstraints({
           matchLabels: { "cnpg.io/cluster": name, "cnpg.io/podRole": "instance" },
         }),

@@ -92,5 +92,6 @@ test("a new Cluster does not start beside the claims that a backup tool has brou
   await assert.rejects(renderCluster({}, { observed: [claim] }), /disks of an earlier one: shop-1/);
   const cluster = (await renderCluster({})).child("Cluster");
   assert.equal(cluster.spec.inheritedMetadata.labels["velero.io/exclude-from-backup"], "true");
+  assert.match(JSON.stringify(cluster.spec.inheritedMetadata.annotations), /safe-to-evict.*scratch-data/);
   assert.ok((await renderCluster({}, { observed: [claim, cluster] })).child("Cluster"));
 });

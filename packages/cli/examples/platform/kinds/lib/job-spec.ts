@@ -9,7 +9,10 @@ const annotations = {
   "config.beta.linkerd.io/proxy-enable-native-sidecar": "true",
 };
 
-/** A pod that is evicted, preempted or lost with its node has not failed, so another one takes over. */
+/**
+ * A pod that is evicted or preempted has not failed, so another one takes over. Kubernetes first waits for the pod to end,
+ * which on a lost node means until the node is back or deleted.
+ */
 const eviction = { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] } as const;
 
 export function jobSpecOf(backoffLimit: number, pod: PodSpec, ...rules: PodFailurePolicyRule[]): JobSpec {
