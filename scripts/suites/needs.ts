@@ -12,6 +12,7 @@ import {
   MachineLacksError,
   type ProgramName,
   runProgram,
+  veleroPrograms,
 } from "../../testbed/src/index.ts";
 import { ensureCheckout, releases } from "../../tests/compat/releases.ts";
 import { chromiumPath } from "../chromium.mjs";
@@ -94,6 +95,7 @@ const setUps = {
     await building("cloudnative-pg", "plugin-barman-cloud")(signal);
     await ensureCloudNativePgImages(signal);
   }),
+  velero: building(...veleroPrograms),
   "kustomize-controller": buildingOperator("kustomize-controller", "github.com/fluxcd/kustomize-controller"),
 } satisfies Record<string, SetUp>;
 

@@ -372,8 +372,16 @@ const slow: readonly Row[] = [
       { name: "tutorial-pods", minutes: 14, files: pods("tutorial"), ...onPods },
       { name: "tenants", minutes: 10, files: pods("tenants"), ...onPods },
       { name: "year-releases", minutes: 15, files: pods("year-releases"), ...onPods },
-      { name: "drains", minutes: 12, files: pods("nodes", "drains"), ...onPods },
-      ...["year-move", "year-servers", "year-backups", "year-losses"].map(
+      { name: "drains", minutes: 12, files: pods("drains"), ...onPods },
+      { name: "lost-nodes", minutes: 8, files: pods("nodes", "lost-nodes"), ...onPods },
+      {
+        name: "lost-cluster",
+        minutes: 15,
+        files: pods("lost-cluster"),
+        ...onPods,
+        needs: [...onPods.needs, "cloudnative-pg", "velero"],
+      },
+      ...["lost-primary", "year-move", "year-servers", "year-backups", "year-losses"].map(
         (name): Row => ({
           name,
           minutes: 15,
@@ -393,6 +401,7 @@ const ofRelease = [
   "first-hour",
   "broken-revisions-1",
   "tenants",
+  "lost-nodes",
   "year-releases",
   "year-losses",
 ];

@@ -2,7 +2,7 @@ export type { CertificateAuthority, CertificateRequest, KeyPair } from "./certif
 export { createAuthority } from "./certificates.ts";
 export { ensureCloudNativePgImages } from "./cloudnative-pg/images.ts";
 export { installCloudNativePg } from "./cloudnative-pg/install.ts";
-export { keyOf, objectStoreEndpoint } from "./cloudnative-pg/object-store.ts";
+export { keyOf, loadObjectStore, objectStoreEndpoint, saveObjectStore } from "./cloudnative-pg/object-store.ts";
 export type { RealCluster, RealClusterOptions } from "./cluster.ts";
 export { kubectlRunner, startRealCluster } from "./cluster.ts";
 export { ensureDebianPackages } from "./debian-packages.ts";
@@ -30,3 +30,4 @@ export {
 export type { ProgramExit, RunningProgram } from "./supervisor.ts";
 export { ProgramExitError } from "./supervisor.ts";
 export { copyWorkingTree, ensureTarball } from "./tarball.ts";
+export { installVelero, veleroPrograms, veleroTenant } from "./velero.ts";

@@ -20,7 +20,10 @@ export type ProgramName =
   | "kustomize-controller"
   | "plugin-barman-cloud"
   | "source-controller"
-  | "ssa-order";
+  | "ssa-order"
+  | "velero"
+  | "velero-plugin-for-aws"
+  | "velero-restore-helper";
 
 /** How one program is built. */
 interface Recipe {
@@ -85,6 +88,9 @@ const recipes: Readonly<Record<ProgramName, Recipe>> = {
   "kustomize-controller": flux("kustomize-controller"),
   "cloudnative-pg": cloudNativePg("cloudnative-pg"),
   "plugin-barman-cloud": cloudNativePg("plugin-barman-cloud"),
+  velero: velero("velero", "cmd/velero"),
+  "velero-restore-helper": velero("velero", "cmd/velero-restore-helper"),
+  "velero-plugin-for-aws": velero("velero-plugin-for-aws", "velero-plugin-for-aws"),
   "conformance-webhook": {
     folder: "conformance",
     module: "k8s.io/kubernetes",
@@ -129,6 +135,11 @@ function flux(controller: string): Recipe {
 function cloudNativePg(project: string): Recipe {
   const module = `github.com/cloudnative-pg/${project}`;
   return { folder: "cloudnative-pg", module, package: `${module}/cmd/manager`, isExtra: true };
+}
+
+function velero(project: string, path: string): Recipe {
+  const module = `github.com/vmware-tanzu/${project}`;
+  return { folder: "velero", module, package: `${module}/${path}`, isExtra: true };
 }
 
 /** One program as its go.mod has it at this moment. */

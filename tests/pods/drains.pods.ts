@@ -31,23 +31,16 @@ test.skipIf(namedContext)("a drain loses no row, and fails no Job", { timeout: 3
   for (const node of ["node", "node-2", "node-3"]) {
     await step(`${node} is drained, with ${livingOn(node).length} of the databases`, livingOn(node), () =>
       year.drained(node, async () => {
-        for (const site of livingOn(node)) {
-          const message = () => site.field("site/shop", '.status.conditions[?(@.type=="Ready")].message');
-          await expect.poll(message, slowly).toMatch(/shop-db-0: Unschedulable.*were unschedulable/);
-        }
+        for (const site of livingOn(node))
+          await expect.poll(() => site.message(), slowly).toMatch(/shop-db-0: Unschedulable.*were unschedulable/);
       }),
     );
   }
 
   await step("The node of a migration is drained", sites, async () => {
-    // It waits for a row that is written only after the eviction.
-    const isAllowed = `psql "$DATABASE_URL" -XAtc "select 1 from rows where id = '${b.id}-go'" | grep -q 1`;
-    await b.patch({
-      image: images.nextLedger,
-      migrate: ["sh", "-c", `trap 'exit 1' TERM; until ${isAllowed}; do sleep 1; done`],
-    });
+    const allow = await b.holdMigration();
     await year.drained(await year.nodeOf(b, "job-name=shop-migrate"));
-    await expect.poll(() => b.sql(`insert into rows values ('${b.id}-go')`), slowly).toBe("");
+    await expect.poll(allow, slowly).toBe("");
   });
   expect(await b.field("job/shop-migrate", ".status.failed")).toBe("");
 

@@ -53,6 +53,18 @@ export class LedgerSite {
     await this.kubectl("patch", "site", this.name, "--type=merge", "-p", JSON.stringify({ spec }));
   }
 
+  /** Begins a release whose migration runs until the returned function is called. */
+  async holdMigration(): Promise<() => Promise<string>> {
+    const isAllowed = `psql "$DATABASE_URL" -XAtc "select 1 from rows where id = '${this.id}-go'" | grep -q 1`;
+    const migrate = ["sh", "-c", `trap 'exit 1' TERM; until ${isAllowed}; do sleep 1; done`];
+    await this.patch({ image: images.nextLedger, migrate });
+    return () => this.sql(`insert into rows values ('${this.id}-go')`);
+  }
+
+  message(): Promise<string> {
+    return this.field(`site/${this.name}`, '.status.conditions[?(@.type=="Ready")].message');
+  }
+
   /** Waits until the Site is ready, and its former pods are gone. */
   async settle(): Promise<void> {
     await this.kubectl("wait", "--for=condition=Ready", WAIT, `site/${this.name}`);

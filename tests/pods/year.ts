@@ -12,6 +12,7 @@ import {
   keyOf,
   objectStoreEndpoint,
   runProgram,
+  veleroTenant,
 } from "../../testbed/src/index.ts";
 import { type KindFolder, kindFolder } from "../support/kind-folder.ts";
 import { openNode } from "./cluster.ts";
@@ -25,9 +26,9 @@ export const onFirstNode = '--overrides={"spec":{"nodeName":"node"}}';
 
 export function useYear(nodes: 1 | 3 = 1) {
   const folder = kindFolder();
-  return async () => {
+  return async ({ isEmpty = false } = {}) => {
     const year = new Year(await openNode({ ingress: true, nodes }), folder);
-    await year.each(year.createNamespace);
+    if (!isEmpty) await year.each(year.createNamespace);
     return year;
   };
 }
@@ -93,10 +94,7 @@ class Year {
   }
 
   installOperator() {
-    return installCloudNativePg(
-      this.cluster.node,
-      this.sites.map(({ namespace }) => namespace),
-    );
+    return installCloudNativePg(this.cluster.node, [...this.sites.map(({ namespace }) => namespace), veleroTenant]);
   }
 
   async upgradeController(formerImage: string) {
