@@ -137,5 +137,6 @@ test("install --dashboard creates no account, token or role", async () => {
   expect(await main(["install", "--dashboard", "--image=slipway:1", "--export"], host)).toBe(0);
   expect(stdout().match(/(?<=^kind: ).*/gm)).toEqual(["Namespace", "Deployment", "PodDisruptionBudget", "Service"]);
   expect(stdout()).toContain("automountServiceAccountToken: false");
+  expect(stdout()).toContain("unhealthyPodEvictionPolicy: AlwaysAllow");
   expect(stdout()).toContain("--behind-proxy");
 });

@@ -160,8 +160,9 @@ export function deployment(app: string, { pod, container, args, env, annotations
   return manifestOf(app, { apiVersion: "apps/v1", kind: "Deployment", spec });
 }
 
+/** By default, replicas that run but are not ready would block a drain. */
 export function disruptionBudget(app: string): Fields {
-  const spec = { maxUnavailable: 1, selector: { matchLabels: { app } } };
+  const spec = { maxUnavailable: 1, unhealthyPodEvictionPolicy: "AlwaysAllow", selector: { matchLabels: { app } } };
   return manifestOf(app, { apiVersion: "policy/v1", kind: "PodDisruptionBudget", spec });
 }
 
