@@ -13,6 +13,10 @@ const editSpec = async (cluster: Cluster, spec: JsonObject) => {
   await cluster.edit(refs.thing, { spec });
   await cluster.reach(refs.thing, isReady);
 };
+const reverts = async ({ client }: Cluster) => {
+  const { items } = await client.list({ group: "", version: "v1", kind: "Event" }, { namespace: "default" });
+  return items.filter(({ reason }) => reason === "Reverted").map(({ message }) => message);
+};
 const gone = (cluster: Cluster, ref: typeof service) =>
   expect
     .poll(async () => {
@@ -54,6 +58,46 @@ describe("fields of other managers", () => {
     expect((await selects(cluster, "app,shop")).metadata.annotations ?? {}).toEqual({});
   });
 
+  test.for<JsonObject>([
+    { role: "maintenance" },
+    { app: "other", tier: "web", role: "maintenance" },
+    { app: "shop", role: "maintenance" },
+  ])("a selector that is replaced with %j is set back whole", async (selector) => {
+    await using cluster = await startWith([routing]);
+    await cluster.reach(refs.thing, isReady);
+    await setBy(cluster, service, "/spec/selector", selector);
+    await selects(cluster, "app,shop tier,web");
+    await expect
+      .poll(() => reverts(cluster))
+      .toEqual(['Service/default/shop: set back .spec.selector, which "releases" had changed']);
+  });
+
+  test("nobody is blamed when the kind changes a field that it shares", async () => {
+    await using cluster = await startWith([routing]);
+    await cluster.reach(refs.thing, isReady);
+    await setBy(cluster, service, "/spec/selector/hash", "blue");
+    await cluster.reach(service, ({ metadata }) => metadata.annotations !== undefined);
+    await editSpec(cluster, { isPlain: true, port: 81 });
+    await selects(cluster, "app,shop hash,blue");
+    expect(await reverts(cluster)).toEqual([]);
+  });
+
+  test("an Event names a field that was removed, and an item whose key was changed", async () => {
+    await using cluster = await startWith([routing]);
+    await cluster.reach(refs.thing, isReady);
+    await setBy(cluster, service, "/spec/ports/0/port", 8080);
+    const port = 'Service/default/shop: set back .spec.ports[port=80,protocol="TCP"], which "releases" had changed';
+    await expect.poll(() => reverts(cluster)).toEqual([port]);
+    const deployment = { ...service, group: "apps", kind: "Deployment" };
+    await cluster.client.patch(deployment, [{ op: "remove", path: "/spec/template/metadata/labels/tier" }]);
+    await expect
+      .poll(async () => (await reverts(cluster)).sort())
+      .toEqual([
+        "Deployment/default/shop: set back .spec.template.metadata.labels.tier, which somebody had removed",
+        port,
+      ]);
+  });
+
   test("a key that the kind has dropped meanwhile is not taken for another's", async () => {
     await using cluster = await startWith([routing]);
     await cluster.reach(refs.thing, isReady);
@@ -77,15 +121,21 @@ describe("fields of other managers", () => {
     await cluster.reach(map, (each) => textAt(each, "data", "weights") === "1");
     await editSpec(cluster, { mode: "b" });
     expect((await cluster.client.get(map))?.data).toEqual({ weight: "9", weights: "1", mode: "b" });
-    const { items } = await cluster.client.list({ group: "", version: "v1", kind: "Event" }, { namespace: "default" });
-    expect(items.filter(({ reason }) => reason === "Reverted").map(({ message }) => message)).toEqual([
-      'ConfigMap/default/shop: set back .data.weights, which "releases" had changed',
+    expect(await reverts(cluster)).toEqual([
+      'ConfigMap/default/shop: set back .data.weights, which "releases" had changed. To give up a field, slipway/give-up has to name it as it is written here',
     ]);
   });
 
   test("an entry that is no field is refused", async () => {
     await using cluster = await startWith([givingUp("data.weight")]);
     expect(messageOf(await cluster.says("slipway/give-up"))).toContain('"data.weight", which is no field');
+  });
+
+  test.for(["[0]", "[*]", "[name=web]", '[name="web"'])("the item %s can never match, and is refused", async (item) => {
+    await using cluster = await startWith([givingUp(`.data.weight, .spec.containers${item}`)]);
+    expect(messageOf(await cluster.says("slipway/give-up"))).toContain(
+      `has ${item}, which names no item. Name an item by its keys, as in containers[name="web"]`,
+    );
   });
 });
 
@@ -169,6 +219,17 @@ describe("the garbage collector", () => {
     await gone(cluster, refs.thing);
     for (const name of ["a", "b", "c"])
       expect(objectsAt((await cluster.client.get(refs.settings(name)))?.metadata, "ownerReferences")).toEqual([]);
+  });
+
+  test("orphaning leaves no anchor, even if no child has a second owner any more", async () => {
+    const module = moduleOf('const [a, b] = [settings("a"), settings("b")]; if (!spec.isFree) a.addDependency(b);');
+    await using cluster = await startWith([module]);
+    await cluster.reach(refs.settings("b"), held);
+    await editSpec(cluster, { isFree: true });
+    await cluster.reach(refs.settings("b"), (each) => !held(each));
+    await cluster.client.delete(refs.thing, { propagationPolicy: "Orphan" });
+    await gone(cluster, refs.thing);
+    expect((await cluster.client.list(controllerRevisions, { namespace: "default" })).items).toEqual([]);
   });
 
   test("no owner reference names a former version, even while the instance is paused", async () => {

@@ -8,7 +8,7 @@ import { isMarkedFor } from "../../record/adoption-marks.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
 import { bytesRead, isCurrent } from "../../render/read-record.ts";
 import { isPaused } from "../../rollout-model/instance.ts";
-import { describeReverts } from "./apply/contested-fields.ts";
+import { describeReverts } from "./apply/describe-reverts.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
 import { faultOf, isRetriedSilently } from "./cluster/faults.ts";
 import { createContext, noteWritten, type PassContext } from "./context.ts";
@@ -187,7 +187,7 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
   const nowMs = context.host.now().getTime();
   const reverted = done.plan.drift.filter(({ ref }) => done.readiness.has(formatObjectKey(ref)));
   memory.contest.note(reverted, nowMs);
-  for (const message of describeReverts(reverted))
+  for (const message of describeReverts(reverted, done))
     await kind.recordEvent(pass.instance, "Warning", "Reverted", request.secrets.mask(message));
   const { record, actions } = done;
   return {

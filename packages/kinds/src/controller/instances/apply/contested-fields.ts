@@ -1,6 +1,4 @@
 import { formatReference } from "@slipway/objects";
-import { groupBy } from "@slipway/objects/facts";
-import { listSome } from "../../../definition/names.ts";
 import type { Finding } from "../../../record/findings.ts";
 import type { Drift } from "../plan/examine-child.ts";
 
@@ -27,12 +25,4 @@ export class Contest {
   verdict(nowMs: number): Finding | undefined {
     return this.#verdict !== undefined && nowMs < this.#verdict.untilMs ? this.#verdict.finding : undefined;
   }
-}
-
-/** One message for each child and manager. It has no values, because they may be secret. */
-export function describeReverts(drift: readonly Drift[]): readonly string[] {
-  return [...groupBy(drift, ({ ref, holder }) => `${formatReference(ref)} ${holder}`).values()].map((some) => {
-    const [{ ref, holder }] = some;
-    return `${formatReference(ref)}: set back ${listSome(some.map(({ field }) => field))}, which "${holder}" had changed`;
-  });
 }

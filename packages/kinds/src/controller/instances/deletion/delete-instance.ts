@@ -110,10 +110,13 @@ function mayHaveAnchor({ instance, objects, kind }: InstancePass): boolean {
 async function letGo({ mode, objects }: Observed, pass: InstancePass, writer: InstanceWriter): Promise<"done"> {
   const { instance, parent, kind } = pass;
   const served = servedAmong(kind.state.definition.spec.creates, kind.state.kinds);
-  const unreachable = uncollectedChildren(pass).filter((ref) => resourceOf(ref, served) === undefined);
+  const isUnreachable = (ref: ObjectRef): boolean => resourceOf(ref, served) === undefined;
+  const unreachable = uncollectedChildren(pass).filter(isUnreachable);
   const orphans = objects.filter((each) => isClusterChild(each, parent)).map(refOf);
   // Only the anchor protects an orphan that still has the second owner, or one without an owner while the finalizer lasts.
-  const dropsAnchor = mayHaveAnchor(pass) && !(mode === "orphan" && holdsChildren(instance) && unreachable.length > 0);
+  const isNeeded = holdsChildren(instance) && recordedChildren(instance).map(refOfChild).some(isUnreachable);
+  // An orphaned anchor is never collected, and an earlier pass may have removed the second owners that would show it.
+  const dropsAnchor = mode === "orphan" ? !isNeeded : mayHaveAnchor(pass);
   if (dropsAnchor && orphans.length === 0) await deleteAnchor(instance, kind);
   await writer.setFinalizers(noFinalizers);
   if (dropsAnchor && orphans.length > 0) await deleteAnchor(instance, kind);

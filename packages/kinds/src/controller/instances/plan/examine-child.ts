@@ -21,7 +21,7 @@ import {
   SlipwayError,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { hasStatusCode } from "@slipway/objects/facts";
+import { appliedBy, formatSteps, hasStatusCode, leavesOf } from "@slipway/objects/facts";
 import { formerEntriesOf, withKeepMarkOf } from "../../../record/adoption-marks.ts";
 import { withLiveTemplateGuards } from "../../../record/keep-marks.ts";
 import { isForeignTo } from "../../../record/owners.ts";
@@ -31,6 +31,7 @@ import { faultOf, isRetriedSilently, listingWith } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import type { ChildProblem } from "../status/refusals.ts";
 import { isDueAgain, runsAtEveryUpgrade, withPresentLabels } from "../workloads/job-runs.ts";
+import { findGiveUpProblem } from "./given-up-fields.ts";
 import { examineKeeping, findObstacle } from "./immutable-fields.ts";
 import { withKeysOfOthers } from "./selector-keys.ts";
 
@@ -66,6 +67,8 @@ class Interruption extends Error {}
 export async function examineChild(target: Target, state: PassState, context: PassContext): Promise<ExaminedChild> {
   const { key, ref } = target;
   const { parent, client, signal } = context;
+  const reason = findGiveUpProblem(target.body);
+  if (reason !== undefined) return refused({ is: "refused", target, reason, error: undefined });
   try {
     const isUnread = !state.live.has(key) && canCreateOnly(ref) && (await context.wasFree?.(ref));
     if (isUnread) return { ...(await examineOwn(target, state, context)), isUnread };
@@ -128,7 +131,9 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
     recreates: () => isDueAgain(target, present, context),
     policyOf: (conflict) => {
       if (defaultPolicy(conflict, target.body) === "give-up") return "give-up";
-      drift.set(conflict.field, { ref: target.ref, field: conflict.field, holder: conflict.holder });
+      const { field, holder } = conflict;
+      if (!holds(parent.fieldManager, field, live.get(target.key)))
+        drift.set(field, { ref: target.ref, field, holder });
       return "take";
     },
     defined: [],
@@ -147,6 +152,12 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
     change: note === undefined ? change : { ...change, sizeNotes: [note] },
     drift: isChanged ? [...drift.values()] : [],
   };
+}
+
+/** A manager loses a field that somebody changes. One that it still shares has its own value, so the conflict comes from the render. */
+function holds(manager: string, field: string, live: KubernetesObject | undefined): boolean {
+  const own = live && appliedBy(live, manager)?.fieldsV1;
+  return leavesOf(own ?? {}).some((path) => `.${formatSteps(path)}` === field);
 }
 
 /** @param live answers the first read of `key`. The planner reads again if that state was stale, which replaces it. */

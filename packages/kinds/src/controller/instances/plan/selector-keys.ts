@@ -10,7 +10,7 @@ import { appliedBy, treeAt } from "@slipway/objects/facts";
 const othersAnnotation = "slipway/selector-keys-of-others";
 
 /**
- * Adds the keys that others have added to the live selector.
+ * Adds the keys that others have added beside ours. Those of a selector that was replaced would select no pod together with ours.
  *
  * @param changing the live children, if the render may have dropped a key since it was applied. A label of their pods is then ours.
  */
@@ -26,13 +26,24 @@ export function withKeysOfOthers(
   const listed = live.metadata.annotations?.[othersAnnotation]?.split(",") ?? [];
   const isTaken = treeAt(applied.fieldsV1, ["f:spec", "f:selector"]) === undefined;
   const isOurs = (key: string): boolean => [...changing()].some((each) => Object.hasOwn(labelsOfPods(each), key));
-  const added = Object.entries(objectAt(live, "spec", "selector")).filter(
-    ([key]) => !Object.hasOwn(wanted, key) && (listed.includes(key) || (isTaken && !isOurs(key))),
+  const present = objectAt(live, "spec", "selector");
+  // The keys that an earlier render had are not stored. They are intact if they still select the pods of a child.
+  const selectsOurPods = (): boolean => {
+    const own = Object.entries(present).filter(([key]) => Object.hasOwn(wanted, key) || isOurs(key));
+    return own.length > 0 && [...changing()].some((each) => hasAll(labelsOfPods(each), own));
+  };
+  const isExtended = isTaken && (hasAll(present, Object.entries(wanted)) || selectsOurPods());
+  const added = Object.entries(present).filter(
+    ([key]) => !Object.hasOwn(wanted, key) && (listed.includes(key) || (isExtended && !isOurs(key))),
   );
   if (added.length === 0) return body;
   const annotations = { ...body.metadata.annotations, [othersAnnotation]: added.map(([key]) => key).join(",") };
   const spec = { ...objectAt(body, "spec"), selector: { ...wanted, ...Object.fromEntries(added) } };
   return { ...body, metadata: { ...body.metadata, annotations }, spec };
+}
+
+function hasAll(labels: JsonObject, entries: readonly (readonly [string, unknown])[]): boolean {
+  return entries.every(([key, value]) => labels[key] === value);
 }
 
 function labelsOfPods(workload: KubernetesObject): JsonObject {

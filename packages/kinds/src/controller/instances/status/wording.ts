@@ -55,7 +55,7 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
   Contested: {
     stalls: "Contested",
     says: (it) =>
-      `${nameOf(it)}: ${it.field} was changed by "${it.holder}" ${it.times} times in a minute. Stop that, or list the field in the annotation ${GIVE_UP} of that child.`,
+      `${nameOf(it)}: ${it.field} was changed by "${it.holder}" ${it.times} times in a minute. Stop that, or have the kind render the annotation ${GIVE_UP} with this field on that child.`,
   },
   HookRefused: {
     stalls: "ApplyFailed",
