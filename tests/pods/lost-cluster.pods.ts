@@ -48,7 +48,7 @@ test.skipIf(namedContext)("Velero brings a platform back in a new cluster", { ti
   await loadObjectStore(cluster.node, store);
   const velero = await installVelero(cluster.node);
   await expect.poll(() => velero(outcome("backups")).catch(String), slowly).toBe("Completed");
-  await velero(restore);
+  await velero(`timeout 600 ${restore}`);
   expect(await velero(outcome("restores")), await velero("velero restore describe platform")).toBe("Completed");
   await Promise.all([b, c].map((site) => site.settle()));
   expect(await Promise.all([b, c].map(dumpsOf))).toEqual(before.dumps);
@@ -56,7 +56,10 @@ test.skipIf(namedContext)("Velero brings a platform back in a new cluster", { ti
   await expect.poll(() => a.message(), slowly).toContain(before.archive);
   expect(await a.kubectl("get", "clusters,pvc", "-oname")).toBe("");
   await a.patch({ databaseCluster: { deletionProtection: false } });
-  await a.kubectl("delete", "site/shop", "--cascade=foreground", "--timeout=120s");
+  await a.kubectl("delete", "site/shop", "--cascade=foreground", "--wait=false");
+  await expect.poll(() => a.message()).toContain("To skip them: ");
+  await cluster.node.run(["sh", "-c", (await a.message()).split("To skip them: ")[1] ?? "false"]);
+  await a.kubectl("wait", "--for=delete", "--timeout=300s", "site/shop");
   await year.order(a, { databaseCluster: { servers: 1, restore: { archive: before.archive } } });
 
   for (const [index, site] of year.sites.entries()) {

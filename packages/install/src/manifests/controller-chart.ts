@@ -75,7 +75,11 @@ function keep(object: Manifest): Manifest {
 function workload(): Fields {
   const probe = (path: string): JsonObject => ({ httpGet: { path, port: "metrics" }, timeoutSeconds: 5 });
   return deployment(controllerName, {
-    annotations: { "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes": "tmp" },
+    annotations: {
+      "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes": "tmp",
+      // A restore would wait for hours to fill the volume of a saved pod, which the running Deployment has removed.
+      "backup.velero.io/backup-volumes-excludes": "tmp",
+    },
     // Helm reads the charts of kinds from files.
     pod: { serviceAccountName: controllerName, volumes: [{ name: "tmp", emptyDir: { sizeLimit: "256Mi" } }] },
     container: {
