@@ -27,21 +27,20 @@ function replaceMarked(text, mark, content) {
 
 function formatTable(results) {
   const spread = ({ median, low, high }) => `${formatNumber(median)} (${formatNumber(low)}–${formatNumber(high)})`;
-  const machines = new Set();
+  const runs = new Map();
   const lines = shownRows.flatMap(([benchmark, name, size, title]) => {
     const { machine, rows = [] } = results.get(benchmark) ?? {};
     return rows
       .filter((row) => row.name === name && row.size === size && row.peerName !== "floor")
       .map(({ unit, ours, peer, ratio, peerName }) => {
-        machines.add(
-          `${machine.cpu}, ${machine.memoryGb} GB, Node ${machine.node}, commit ${machine.commit.slice(0, 7)}`,
-        );
+        const run = `commit ${machine.commit.slice(0, 7)}, ${machine.cpu}, ${machine.memoryGb} GB, Node ${machine.node}`;
+        runs.set(run, new Set(runs.get(run)).add(benchmark));
         const [mine, theirs] = [ours, peer].map(({ median }) => `${formatNumber(median)} ${unit}`);
         const source = `[${benchmark}](results/${benchmark}.json)`;
         return `| ${title} | ${mine} | ${theirs} | ${spread(ratio)} | ${peerName} | ${source} |`;
       });
   });
-  return `${[...machines].join("; ")}
+  return `${[...runs].map(([run, names]) => `- ${[...names].join(", ")}: ${run}`).join("\n")}
 
 | work | Slipway | peer | ratio | the peer | from |
 | --- | ---: | ---: | ---: | --- | --- |

@@ -13,7 +13,7 @@ const env = { KUBECONFIG: server.kubeconfig, KUBECACHEDIR: home, HELM_CACHE_HOME
 const get = async (path: string) => (await server.client.send("GET", path)).body;
 const patiently = { timeout: 120_000, interval: 200 };
 
-test("kubectl applies the README's program, and its Deployment rolls out", async () => {
+test("kubectl applies the program that init writes, and its Deployment rolls out", async () => {
   // Inside the repository, where the program finds its imports.
   const project = await mkdtemp(join(import.meta.dirname, ".shop-"));
   onTestFinished(() => rm(project, { recursive: true }));

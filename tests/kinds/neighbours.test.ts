@@ -79,7 +79,9 @@ describe("fields of other managers", () => {
     await cluster.reach(service, ({ metadata }) => metadata.annotations !== undefined);
     await editSpec(cluster, { isPlain: true, port: 81 });
     await selects(cluster, "app,shop hash,blue");
-    expect(await reverts(cluster)).toEqual([]);
+    // Events follow their writes, so a later one shows that none is still to come.
+    await setBy(cluster, service, "/spec/ports/0/name", "other");
+    await expect.poll(() => reverts(cluster)).toEqual([expect.stringContaining("set back .spec.ports")]);
   });
 
   test("an Event names a field that was removed, and an item whose key was changed", async () => {

@@ -37,14 +37,15 @@ test.skipIf(namedContext)("a drain loses no row, and fails no Job", { timeout: 3
     );
   }
 
-  await step("The node of a migration is drained", sites, async () => {
-    const allow = await b.holdMigration();
-    await year.drained(await year.nodeOf(b, "job-name=shop-migrate"));
+  const allow = await b.holdMigration();
+  const migrating = await year.nodeOf(b, "job-name=shop-migrate");
+  await step("The node of a migration is drained", livingOn(migrating), async () => {
+    await year.drained(migrating);
     await expect.poll(allow, slowly).toBe("");
   });
   expect(await b.field("job/shop-migrate", ".status.failed")).toBe("");
 
-  await step("The node of a backup is drained", sites, async () => {
+  await step("The node of a backup is drained", livingOn(homes[2] ?? ""), async () => {
     await c.sql("create table slow (n int)");
     const lock = c.sql("begin; lock table slow; select pg_sleep(600)").catch(() => "ended by the drain");
     const locks = () => c.sql("select count(*) from pg_locks where relation = 'slow'::regclass");

@@ -1,4 +1,4 @@
-/** Slipway's version. A test keeps it equal to that of the packages, and no other source names it. */
+/** Slipway's version. A test keeps it equal to that of the packages and the manual. */
 export const slipwayVersion = "0.2.0";
 
 /** The Kubernetes version that the server emulates, which clients use to check for version skew. */

@@ -54,7 +54,10 @@ export default defineKind({
       spec: {
         serviceName: name,
         selector: { matchLabels: labels },
-        template: { metadata: { labels }, spec: serverPod(server, dumps, config.databaseMemory) },
+        template: {
+          metadata: { labels, annotations: { "backup.velero.io/backup-volumes-excludes": "shm" } },
+          spec: serverPod(server, dumps, config.databaseMemory),
+        },
         volumeClaimTemplates: [{ metadata: { name: "data" }, spec: disk(spec.gigabytes) }],
       },
     });

@@ -17,7 +17,7 @@ import { listSome } from "../../../definition/names.ts";
 import type { Drift } from "../plan/examine-child.ts";
 import type { Written } from "./write-children.ts";
 
-/** One message for each child and manager. Fields are written as `slipway/give-up` takes them. */
+/** One message for each child and manager. A changed field is written as `slipway/give-up` takes it. */
 export function describeReverts(drift: readonly Drift[], written: Written): readonly string[] {
   const { plan, live } = written;
   const changed = [...groupBy(drift, ({ ref, holder }) => `${formatReference(ref)} ${holder}`).values()].map((some) => {

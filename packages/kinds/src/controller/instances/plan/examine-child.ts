@@ -132,7 +132,7 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
     policyOf: (conflict) => {
       if (defaultPolicy(conflict, target.body) === "give-up") return "give-up";
       const { field, holder } = conflict;
-      if (!holds(parent.fieldManager, field, live.get(target.key)))
+      if (!stillShares(parent.fieldManager, field, live.get(target.key)))
         drift.set(field, { ref: target.ref, field, holder });
       return "take";
     },
@@ -155,7 +155,7 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
 }
 
 /** A manager loses a field that somebody changes. One that it still shares has its own value, so the conflict comes from the render. */
-function holds(manager: string, field: string, live: KubernetesObject | undefined): boolean {
+function stillShares(manager: string, field: string, live: KubernetesObject | undefined): boolean {
   const own = live && appliedBy(live, manager)?.fieldsV1;
   return leavesOf(own ?? {}).some((path) => `.${formatSteps(path)}` === field);
 }
