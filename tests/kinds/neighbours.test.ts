@@ -124,7 +124,7 @@ describe("fields of other managers", () => {
     await editSpec(cluster, { mode: "b" });
     expect((await cluster.client.get(map))?.data).toEqual({ weight: "9", weights: "1", mode: "b" });
     expect(await reverts(cluster)).toEqual([
-      'ConfigMap/default/shop: set back .data.weights, which "releases" had changed. To give up a field, slipway/give-up has to name it as it is written here',
+      'ConfigMap/default/shop: set back .data.weights, which "releases" had changed. To give up a field, the kind has to render it in slipway/give-up, as it is written here',
     ]);
   });
 

@@ -23,7 +23,7 @@ export function describeReverts(drift: readonly Drift[], written: Written): read
   const changed = [...groupBy(drift, ({ ref, holder }) => `${formatReference(ref)} ${holder}`).values()].map((some) => {
     const [{ ref, holder }] = some;
     const givesUp = live.get(formatObjectKey(ref))?.metadata.annotations?.[GIVE_UP] !== undefined;
-    const hint = givesUp ? `. To give up a field, ${GIVE_UP} has to name it as it is written here` : "";
+    const hint = givesUp ? `. To give up a field, the kind has to render it in ${GIVE_UP}, as it is written here` : "";
     return `${formatReference(ref)}: set back ${listSome(some.map(({ field }) => field))}, which "${holder}" had changed${hint}`;
   });
   return [...changed, ...plan.changes.flatMap((change) => describeRemovals(change, drift, written))];
