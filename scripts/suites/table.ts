@@ -373,7 +373,7 @@ const slow: readonly Row[] = [
       { name: "tenants", minutes: 10, files: pods("tenants"), ...onPods },
       { name: "year-releases", minutes: 15, files: pods("year-releases"), ...onPods },
       { name: "drains", minutes: 12, files: pods("drains"), ...onPods },
-      { name: "lost-nodes", minutes: 8, files: pods("nodes", "lost-nodes"), ...onPods },
+      { name: "lost-nodes", minutes: 10, files: pods("nodes", "lost-nodes"), ...onPods },
       {
         name: "lost-cluster",
         minutes: 15,

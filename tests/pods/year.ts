@@ -166,8 +166,8 @@ class Year {
       return { sent: requests.length, failed: failed.length, pauseMs };
     });
     const sum = (figure: "sent" | "failed") => counts.reduce((total, count) => total + count[figure], 0);
-    const pause = (Math.max(...counts.map(({ pauseMs }) => pauseMs)) / 1000).toFixed(1);
-    process.stdout.write(`| ${title} | ${sum("sent")} | ${sum("failed")} | ${pause} s |\n`);
+    const pauses = counts.map(({ pauseMs }) => (pauseMs / 1000).toFixed(1)).join(", ");
+    process.stdout.write(`| ${title} | ${sum("sent")} | ${sum("failed")} | ${pauses} s |\n`);
   };
 
   async #newRequests(site: LedgerSite) {
