@@ -30,10 +30,11 @@ export async function busyboxLayer(layer: string, { root }: DebianTools): Promis
   return layer;
 }
 
-/** Understands the most common variables of the public image. */
+/** Understands the most common variables of the public image. Like that image, it takes back what `fsGroup` grants on the data. */
 const startPostgres = `#!/bin/sh -e
 : "\${POSTGRES_PASSWORD:?}" "\${POSTGRES_USER:=postgres}" "\${POSTGRES_DB:=$POSTGRES_USER}"
 mkdir -p "$PGDATA"
+chmod 00700 "$PGDATA" || true
 if [ "$(id -u)" = 0 ]; then
   chown postgres "$PGDATA"
   exec start-stop-daemon --start --chuid postgres --pidfile /none --exec "$0"
