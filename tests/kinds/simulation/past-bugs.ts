@@ -353,6 +353,7 @@ export const pastBugs: readonly WrittenHistory[] = [
     const how = `a restore ${keepsManagers ? "with" : "without"} field managers`;
     const restore = ["restore", { keepsManagers, fromGit: false, atRest: true }, 0] as const;
     const undoSwap = reviseAndUndo({ layout: "swapped", consent: "unmount" });
+    const undoMount = reviseAndUndo({ layout: "below", consent: "unmount" });
     return [
       {
         name: `${how} keeps the replicas that an undo has kept, although their claims are not bound yet`,
@@ -372,6 +373,15 @@ export const pastBugs: readonly WrittenHistory[] = [
         steps: [orderDisk(true), undoSwap, restore],
         reaches: ["NotAllowed", "STEP restore", "Vault east/a is gone", "NotAllowed", "!mounts {"],
       },
+      ...[false, true].map((nested) => {
+        const refusal = nested ? "NotAllowed" : "stays on the withdrawn revision";
+        return {
+          name: `${how} still refuses an undo that would unmount a claim of ${nested ? "a nested disk" : "a disk"}`,
+          timing: 1,
+          steps: [orderDisk(nested), editDisk({ layout: "unmounted" }), undoMount, restore],
+          reaches: [refusal, "STEP restore", "App east/a is gone", refusal, "!mounts {"],
+        };
+      }),
     ];
   }),
 ];

@@ -19,9 +19,13 @@ export function isFromBackup({ cause, parent }: PassContext): boolean {
   return cause.isFirst && restoredRecordOf(parent.object) !== undefined;
 }
 
-/** A backup without field managers does not say who has added a mount. An apply then leaves it, unless it sets the same path. */
-export function outlastsApply({ workload, paths }: Mount, { targets }: PreparedPass, context: PassContext): boolean {
-  if (!isFromBackup(context)) return false;
+/**
+ * A backup without field managers does not say who has added a mount. An apply then leaves it, unless it sets the same path.
+ * The mount of a claim template always counts as the kind's own, as it does with field managers.
+ */
+export function mayBeAddedByOthers(mount: Mount, { targets }: PreparedPass, context: PassContext): boolean {
+  const { workload, paths, isFromTemplate } = mount;
+  if (isFromTemplate || !isFromBackup(context)) return false;
   if (treeAt(appliedBy(workload, context.parent.fieldManager)?.fieldsV1, ["f:spec"]) !== undefined) return false;
   const wanted = targets.flatMap(({ key, body }) => (key === keyOf(workload) ? mountsOf(body) : []));
   return !wanted.some((each) => each.paths.some((path) => paths.includes(path)));

@@ -49,6 +49,12 @@ test.for<[string, KubernetesObject[], Scene, "mounted" | "lost" | "refused"]>([
   ["a restore whose render mounts another claim", [moved], restored, "refused"],
   ["a restore with slipway/unmount", [annotated(moved, { "slipway/unmount": "*" })], restored, "lost"],
   ["a restore of a mount that somebody else may have added", [object("Deployment/web")], restored, "mounted"],
+  [
+    "a restore that drops the mount of a claim template",
+    [object("StatefulSet/db")],
+    { ...restored, ...ofSet },
+    "refused",
+  ],
 ])("the data after %s", async ([, wanted, scene, expected]) => {
   const pass = fakePass({ by: ["revision"], cached: [child(web)], cluster: [claim("shop-data")], ...scene });
   const { costs } = await weighRender({ targets: wanted.map((it) => createTarget(it)), hooks: [] } as never, pass);

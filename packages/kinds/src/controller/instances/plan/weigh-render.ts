@@ -14,7 +14,12 @@ import { restoredRecordOf } from "../../../record/instance-record.ts";
 import { keyOfEntry } from "../../../render/secret-keys.ts";
 import { causeOfChild } from "../cause/child-cause.ts";
 import { type Asker, askerOf, isByRevision } from "../cause/pass-cause.ts";
-import { childrenBefore, isFromBackup, outlastsApply, withChildrenAfter } from "../consequences/before-and-after.ts";
+import {
+  childrenBefore,
+  isFromBackup,
+  mayBeAddedByOthers,
+  withChildrenAfter,
+} from "../consequences/before-and-after.ts";
 import { listerOf, mayUnmount } from "../consequences/claims.ts";
 import { findAnyData, findLostData } from "../consequences/find-data.ts";
 import { type Cost, type Verdict, verdictOf } from "../consequences/verdicts.ts";
@@ -71,7 +76,7 @@ export async function weighRender(
   const facts = { prepared, changes, before, deletions, claims, asker };
   const costs: Cost[] = [];
   for (const found of consequences) {
-    if (found.reason === "ClaimUnmounted" && outlastsApply(found.mount, prepared, context)) continue;
+    if (found.reason === "ClaimUnmounted" && mayBeAddedByOthers(found.mount, prepared, context)) continue;
     const consequence = await confirm(found, changes, context);
     if (consequence !== undefined) costs.push({ ...consequence, verdict: judge(consequence, facts, context) });
   }
