@@ -134,6 +134,25 @@ export const pastBugs: readonly WrittenHistory[] = [
     ],
   },
   {
+    name: "an install hook that succeeds just before a new attempt would replace it is not repeated",
+    timing: 632_674_822,
+    hasHooks: true,
+    steps: [
+      order("west/b", { image: "web:3", replicas: 3, volume: true, extra: false, migration: "migrate:1" }, 300),
+      order("west/a", { image: "web:4", replicas: 3, note: "y", volume: false, extra: true }, 6_000),
+      ["rename", {}, 2_500],
+    ],
+    reaches: [
+      "Job/west/a-seed: Job not started",
+      "!apply Job west/a-smoke",
+      "STEP rename",
+      "!apply Job west/a-smoke",
+      "delete Job west/b-seed",
+      "!Job west/a-seed",
+      "apply Job west/a-smoke",
+    ],
+  },
+  {
     name: "two leaders agree about a held instance that was checked before it was ready",
     timing: 363,
     isAlone: true,

@@ -138,7 +138,7 @@ export class HookObjects {
       old &&
       (runsToEnd(ref) || (hook.deletePolicies.includes("before-hook-creation") && !(await this.#staysInPlace(hook))))
     )
-      await this.delete(old);
+      await (runOf(old, parent.object)?.id === hook.id ? this.#deleteUnchanged(old) : this.delete(old));
     const left = this.#live.get(key);
     if (left?.metadata.deletionTimestamp !== undefined) {
       return { message: `${formatReference(ref)}: the old one is being deleted`, hasFailed: false };
@@ -180,6 +180,17 @@ export class HookObjects {
     if (live.metadata.deletionTimestamp !== undefined) return;
     if (await this.isLasting(live)) return;
     await deleteObject(this.#context.client, ref, live.metadata.uid, policy, signal);
+    await this.refresh({ key: keyOf(live), ref });
+  }
+
+  /** Deletes an earlier attempt, or rejects with a conflict: it may have begun or succeeded since it was judged. */
+  async #deleteUnchanged(live: KubernetesObject): Promise<void> {
+    const [ref, { uid, resourceVersion, deletionTimestamp }] = [refOf(live), live.metadata];
+    const { client, signal } = this.#context;
+    if (deletionTimestamp !== undefined || (await this.isLasting(live))) return;
+    await client
+      .delete(ref, { preconditions: { uid, resourceVersion }, propagationPolicy: "Background", signal })
+      .catch((error: unknown) => hasStatusCode(error, 404) || Promise.reject(error));
     await this.refresh({ key: keyOf(live), ref });
   }
 
