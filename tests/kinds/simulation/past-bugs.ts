@@ -368,6 +368,18 @@ export const pastBugs: readonly WrittenHistory[] = [
     ],
     reaches: ["STEP release both kinds", "no instance has proved", "the controller starts", "!the controller writes"],
   },
+  {
+    name: "a new leader leaves a release stopped whose instances were held before they proved it",
+    timing: 632_674_923,
+    steps: [
+      order("east/a", { image: "web:4", volume: false, extra: true }, 300),
+      order("east/c", { image: "web:3", replicas: 3, volume: true, extra: true, migration: "migrate:2" }, 60),
+      ["restore", { namespace: "west", keepsManagers: true, fromGit: true, atRest: true }, 300],
+      ["release both kinds", { isInnerFirst: true, gapMs: 50 }, 2_500],
+      ["hold", { hold: ["east"], minReadySeconds: 0 }, 300],
+    ],
+    reaches: ["wave 2", "STEP hold", "held too early: east/c", "the controller starts", "!the controller writes"],
+  },
   ...[true, false].flatMap((keepsManagers): WrittenHistory[] => {
     const how = `a restore ${keepsManagers ? "with" : "without"} field managers`;
     const restore = ["restore", { keepsManagers, fromGit: false, atRest: true }, 0] as const;

@@ -94,9 +94,10 @@ function findDelays(rollouts: Rollouts, unfinished: Standings | undefined, clock
 function delayed(delays: Delays, rollouts: Rollouts): ReleaseStep {
   const stop = delays.findLast(([, { status }]) => status.stopped !== undefined);
   const leads = new Map(stop ? [stop] : delays);
-  // While a new leader has its first look, the whole release stays at its gate.
-  if (delays.every(([, { status }]) => status.gate !== undefined))
-    for (const [kind, { status }] of rollouts) if (status.gate && !leads.has(kind)) leads.set(kind, { status });
+  // While a new leader has its first look, the whole release stays at its gate, or without its proof.
+  const stays = ({ gate, stopped }: Progress["status"]): boolean => gate !== undefined || stopped?.lacksProof === true;
+  if (delays.every(([, { status }]) => stays(status)))
+    for (const [kind, { status }] of rollouts) if (stays(status) && !leads.has(kind)) leads.set(kind, { status });
   const steps = [...rollouts].map(
     ([kind, { status }]) =>
       [kind, leads.get(kind) ?? { status: { ...status, gate: undefined, down: undefined } }] as const,

@@ -4,7 +4,7 @@ import { type ReconcileOutcome, reconciling } from "../../definition/outcome.ts"
 import { outcomeOf } from "../describe.ts";
 import { connect, nameOf } from "../links.ts";
 import { findDelay, type Progress, type RolloutClock } from "../next-step.ts";
-import { findLagging, type KindRollout, phaseOf, waveOf } from "../phase.ts";
+import { awaitsFirstLook, findLagging, type KindRollout, phaseOf, waveOf } from "../phase.ts";
 import { isUrgent } from "../schedule.ts";
 import { describeHalt, findHalt, findPause, isStopped } from "./halts.ts";
 import { nextReleaseStep, ownStep, type ReleaseStep } from "./release-step.ts";
@@ -65,7 +65,9 @@ export function surveyRelease(release: readonly LinkedKind[], around: Surroundin
   const rollouts = new Map(
     moving.map((kind) => {
       const rollout = standings?.rolloutOf(kind) ?? kind.rollout;
-      const { waitsFor, stopped: _, release: note, ...status } = rollout.status;
+      const { waitsFor, stopped, release: note, ...rest } = rollout.status;
+      // A stop for lack of proof is decided anew in each step, which a new leader cannot do yet.
+      const status = stopped && awaitsFirstLook(rollout) ? { ...rest, stopped } : rest;
       const kept = isOnlyFixing ? (waits.get(kind)?.status.waitsFor ?? waitsFor) : undefined;
       const isFix = fixes.includes(kind) || undefined;
       return [kind, { ...rollout, status: { ...status, waitsFor: kept, release: note && { ...note, isFix } } }];
