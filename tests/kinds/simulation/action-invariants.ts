@@ -85,7 +85,7 @@ export function runsActions(world: World): void {
 }
 
 export function checkActionsAtRest(world: World): void {
-  // reference/hooks.md: "A request waits while the instance is paused or cannot be rendered in full, a name or unique value is taken, or an install hook, a refused hook or a dependency is pending."
+  // reference/hooks.md: "A request waits while the instance is paused or cannot be rendered in full, while a name or unique value is taken, while the server refuses a hook, and until the install hooks and the action's dependencies are done."
   for (const app of world.all("App").filter((each) => stateOf(each) === "True Ready")) {
     const runs = runsOf(app);
     const open =

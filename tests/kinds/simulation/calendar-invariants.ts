@@ -27,7 +27,7 @@ export function keepsCalendar(world: World): void {
   moves.onMove((move) => {
     const { instance, revision, from = "" } = move;
     if (world.published.stages === undefined || !move.wasReady) return;
-    // reference/stages.md: "`kinds undo`, and the return from an abandoned revision to the stable one."
+    // reference/stages.md: "`kinds undo`, and publishing the stable revision again in the middle of a rollout."
     if (moves.completed.has(revision) && !moves.completed.has(from)) return;
     const fail = (fact: string) => world.fail("a working instance moves by the calendar", `${move.key} moves ${fact}`);
     if (lacksApproval(world, instance, revision)) fail("without approval");

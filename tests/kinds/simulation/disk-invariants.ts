@@ -160,7 +160,7 @@ export class Disks {
     return { isRefused };
   }
 
-  // reference/instances.md: "An instance that an undo would take off its claim stays on the withdrawn revision."
+  // reference/instances.md: "If an undo would unmount an instance's claim, that instance keeps the withdrawn revision."
   declinesUndo(app: Live): boolean {
     const world = this.#world;
     const { namespace, name = "" } = app.metadata;

@@ -46,7 +46,7 @@ export function runsHooks(world: World): void {
   };
 
   const onJob = (before: Live | undefined, job: Live, hook: string, { runs }: Life) => {
-    // reference/hooks.md: "only the hooks for both an install and an upgrade are repeated"
+    // reference/hooks.md: "If an instance changes before it was ever ready, a hook like `migrate` above runs again, because it is also an upgrade hook."
     if (before === undefined && runs[hook] && !events[hook as keyof typeof events].includes("upgrade"))
       world.fail("no hook is repeated", `${keyOf(job.metadata)} had succeeded`);
     if (job.status?.succeeded === 1) runs[hook] = [...(runs[hook] ?? []), versionOf(job)];

@@ -44,7 +44,7 @@ function waitsAtGate(world: World, app: Live): boolean {
     // reference/stages.md: "the stage begins only after `slipway kinds approve`"
     lacksApproval(world, app, revision) ||
     // reference/stages.md: "The instances of that namespace join a wave only during the window."
-    // reference/stages.md: "Any other stalled instance waits for its stage, and for the kinds that it nests, but not for its own window."
+    // reference/stages.md: "An instance that is stalled for another reason ignores its window, but waits for its stage and for the kinds that it nests."
     (isClosed(world, app, revision) && !stateOf(app).includes("stalled")) ||
     // reference/stages.md: "A stage begins once the one before it has proved the revision."
     (earlier.some((each) => lags(world, each)) && !earlier.some(isProof)) ||

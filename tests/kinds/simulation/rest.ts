@@ -102,7 +102,7 @@ function expectationOf(world: World, instance: Live): { state: string; children?
   const liveOf = ({ kind, metadata }: Live) => world.find(kind, { namespace, name: metadata.name });
   // troubleshooting.md: "An object with a child's name is not this instance's. No child is added."
   if (children.map(liveOf).some(isForeign)) return { state: "False NotOwned, stalled" };
-  // reference/instances.md: "The children that do not need it are still applied. Nothing is pruned or recreated, except to make room in a quota."
+  // reference/instances.md: "The children that do not need it are still applied. No child is deleted, except to make room in a quota."
   if (children.some((each) => each.kind === "ConfigMap" && !liveOf(each)) && isFull(world, namespace))
     return { state: "False ApplyFailed, stalled" };
   // reference/workloads.md: "If its check could not foresee that, the nested instance stalls with its children unchanged."
@@ -122,7 +122,7 @@ function findDifference(world: World, instance: Live, children: readonly Live[])
     // guide/back-up-and-restore.md: "A completed Job runs again only if its spec changes."
     if (live === undefined && child.kind === "Job" && world.restored.has(uid)) continue;
     const isOwned = live !== undefined && controllerOf(live) === uid;
-    // reference/hooks.md: "Claims and kept children have neither owner."
+    // reference/hooks.md: "Claims and kept children have no owner at all."
     if (!contains(live, withKeptReplicas(child, live)) || isOwned === (child.kind === "PersistentVolumeClaim"))
       return `has ${JSON.stringify(live)} for ${JSON.stringify(child)}`;
     if (child.kind === "Vault" && child.spec.tier !== live?.spec.tier) continue; // `checkStores` judges that
@@ -163,7 +163,7 @@ function awaitsReadiness(world: World, instance: Live, live: Live): boolean {
 function awaitsChange(world: World, instance: Live, live: Live): boolean {
   const { gate, needs } = world.specs.get(keyOf(instance.metadata)) ?? {};
   const { revision, reconciled } = instance.status;
-  // reference/instances.md: "If its render reads anything beside the spec and config, or an early Slipway has built it, pruning waits for the next edit or revision."
+  // reference/instances.md: "If its render reads anything beside the spec and config, or its bundle is too old to record what it reads, pruning waits for the next edit or revision."
   const mayVary = gate !== undefined || needs || world.moves.configOf(revision).release === silentRelease;
   const version = `${instance.metadata.uid} ${instance.metadata.generation} ${revision}`;
   if (!isInherited(world, live) || !mayVary) return false;

@@ -8,7 +8,7 @@ const pick = (from: Live | undefined, ...names: string[]) =>
 const isRecord = (name: string) => /^slipway\/(rollout|hook-run|parent-hook|awaited-holds|(.*-)?record)$/.test(name);
 
 // reference/instances.md: "`status.revision` names the revision that the instance runs"
-// reference/instances.md: "`status.reconciled.findings` has the content of the message as values"
+// reference/instances.md: "`status.reconciled.findings` repeats the message of the instance's conditions as data"
 // reference/hooks.md: "`status.reconciled.actions` show the offered actions and the recent runs"
 const ofInstance = ({ reconciled, ...status }: Live) => ({
   ...pick(status, "observedGeneration", "conditions", "revision"),

@@ -47,7 +47,7 @@ export class WatchedMoves {
   counted(revision: string): Move[] {
     const { moves, controller } = this.#world;
     return moves.to(revision).filter((move) => {
-      // reference/instances.md: "If the first instance is deleted, paused or held too early, another takes its place"
+      // reference/instances.md: "If the first instance is deleted, paused or held before it has proved the revision, another takes its place"
       if (moves.presentSinceMs(move.instance) > Math.max(move.atMs, controller.caughtUpMs)) return false;
       // reference/instances.md: "a failure after a tenant's edit counts until another instance of the stage has proved the revision"
       if (move.isEdited && (moves.completed.has(revision) || this.isProved(revision, move))) return false;

@@ -76,7 +76,7 @@ function staysStopped(world: World, watch: WatchedMoves): void {
     else if (stop !== undefined && (reason === "RollingOut" || reason === "Ready"))
       world.fail("no wave begins after a stall", `the rollout went on although ${stop.culprits} had stopped it`);
     if (reason !== "RolloutStopped" || conditionOf(before, "Ready")?.reason === reason) return;
-    // reference/instances.md: "another takes its place, and the rollout stops if there is none. A later proof ends that stop."
+    // reference/instances.md: "another takes its place. If there is none, the rollout stops until some instance has proved it."
     const down = watch.down(revision);
     if (down.length > 0) stop = { revision, culprits: keysOf(down) };
   });
