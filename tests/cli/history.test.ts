@@ -214,7 +214,7 @@ test("--rollback-on-failure keeps what it may not delete, and the rest goes back
     claimOf("new", "1Gi"),
   ]);
   expect(failed).toMatchObject({ code: 1, err: expect.stringContaining("was rolled back to revision 1") });
-  expect(failed.out).toMatch(/new +kept: it is only deleted with --delete/);
+  expect(failed.out).toMatch(/new +kept: to keep it, put it back into the input; it is only deleted with --delete/);
   expect([await value("a"), await value("b")]).toEqual(["1", undefined]);
   expect(await home.get("v1", "PersistentVolumeClaim", "new")).toBeDefined();
   expect((await slipway("status")).out).toContain("PersistentVolumeClaim");
