@@ -617,6 +617,19 @@ export const pastBugs: readonly WrittenHistory[] = [
         reaches: ["keeps its 4 replicas", "STEP restore", "App east/a is gone", "keeps its 4 replicas", "!goes from"],
       },
       {
+        name: `${how} does not hold up an undo that takes a disk back to its earlier mounts`,
+        timing: 1,
+        steps: [
+          orderDisk(false),
+          editDisk({ layout: "moved" }),
+          ["revise the disks", { release: 1, disk: { layout: "scratch", consent: "unmount" }, flaw: "crashes" }, 0],
+          ["rest", {}, 0],
+          ["undo", {}, 0],
+          ["restore", { keepsManagers, fromGit: false, atRest: false }, 0],
+        ],
+        reaches: ["RolloutStopped", "STEP restore", "App east/a is gone", '"/srv":"data"', "All children are ready"],
+      },
+      {
         name: `${how} leaves an instance on the withdrawn revision whose undo would cover its claims`,
         timing: 1,
         steps: [orderDisk(false), undoSwap, restore],

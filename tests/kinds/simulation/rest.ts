@@ -132,6 +132,7 @@ function findDifference(world: World, instance: Live, children: readonly Live[])
     if (!isAsRendered(world, live, child) || isOwned === (child.kind === "PersistentVolumeClaim"))
       return `has ${JSON.stringify(live)} for ${JSON.stringify(child)}`;
     if (child.kind === "Vault" && child.spec.tier !== live?.spec.tier) continue; // `checkStores` judges that
+    if (!contains(live, withKeptReplicas(child, live))) continue; // a restored disk still has mounts that the render omits
     if (contains(child.data, live?.data)) world.unattributed.delete(live?.metadata.uid);
     // guide/back-up-and-restore.md: "If the backup has no field managers, the controller cannot tell which fields of a child the kind had set. A field that the first render after the restore omits is then not removed."
     else if (!world.unattributed.has(live?.metadata.uid))
