@@ -16,6 +16,10 @@ interface Life {
   isExcused?: boolean;
   /** Whether it was deleted in the foreground while its Deployment had no second owner. */
   isExposed?: boolean;
+  /** Whether a foreground deletion is taking its objects right now. */
+  isCollecting?: boolean;
+  /** The delete hook whose Job a foreground deletion has taken before it had the second owner. It may run once more. */
+  taken?: string;
   /** By hook, the versions for which it has succeeded. */
   readonly runs: Record<string, string[]>;
 }
@@ -36,6 +40,7 @@ export function runsHooks(world: World): void {
     // reference/hooks.md: "`--cascade=orphan`, or the finalizers are removed by hand | Does not run | Does not run"
     // reference/hooks.md: "with `slipway/hook=skip` to go on without that hook"
     life.isExcused ||= finalizers.includes("orphan") || world.stripped.has(uid) || world.skipsHooks.has(uid);
+    life.isCollecting = finalizers.includes("foregroundDeletion");
     life.isDeleted = deletionTimestamp !== undefined;
     // reference/hooks.md: "wait for the instance to be ready before you delete it"
     if (isGone && life.wasReady && !life.isExcused && !(life.runs.dump && life.runs.clean))
@@ -45,11 +50,19 @@ export function runsHooks(world: World): void {
     if (life.isNew && !(life.runs.seed && life.runs.smoke)) skipped(app, "is ready without its install hooks");
   };
 
-  const onJob = (before: Live | undefined, job: Live, hook: string, { runs }: Life) => {
+  const onJob = (before: Live | undefined, job: Live, hook: string, life: Life) => {
+    const { runs, taken } = life;
+    if (before === undefined && taken === hook) life.taken = undefined;
     // reference/hooks.md: "If an instance changes before it was ever ready, a hook like `migrate` above runs again, because it is also an upgrade hook."
-    if (before === undefined && runs[hook] && !events[hook as keyof typeof events].includes("upgrade"))
+    else if (before === undefined && runs[hook] && !events[hook as keyof typeof events].includes("upgrade"))
       world.fail("no hook is repeated", `${keyOf(job.metadata)} had succeeded`);
     if (job.status?.succeeded === 1) runs[hook] = [...(runs[hook] ?? []), versionOf(job)];
+  };
+
+  // reference/hooks.md: "A delete hook whose Job is taken in that way runs again."
+  const onJobGone = (job: Live, hook: string, life: Life) => {
+    const isDeleteHook = events[hook as keyof typeof events].includes("delete");
+    if (life.isCollecting && isDeleteHook && !isHeld(job)) life.taken = hook;
   };
 
   const onDeployment = (web: Live, isGoing: boolean, life: Life) => {
@@ -70,7 +83,8 @@ export function runsHooks(world: World): void {
     );
     if (life === undefined) return;
     if (labels?.legacy) life.isNew = false;
-    else if (labels?.hook && after) onJob(before, after, labels.hook, life);
+    else if (labels?.hook && !after) onJobGone(object, labels.hook, life);
+    else if (labels?.hook) onJob(before, object, labels.hook, life);
     else if (object.kind === "Deployment") onDeployment(object, !after || deletionTimestamp !== undefined, life);
   });
 }

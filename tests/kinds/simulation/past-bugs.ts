@@ -604,6 +604,17 @@ export const pastBugs: readonly WrittenHistory[] = [
     ],
     reaches: ["the controller dies", "STEP restore", "All children are ready", "!Job west/c-backup"],
   },
+  {
+    name: "a delete hook whose Job a foreground deletion has collected while no controller ran runs again before the children go",
+    timing: 1,
+    hasHooks: true,
+    steps: [
+      order("west/a", {}, 20_000),
+      ["delete and die", { index: 0, how: "Background", death: { atWrite: 1, lands: true, downMs: 20_000 } }, 6_000],
+      ["delete again", { how: "Foreground" }, 40_000],
+    ],
+    reaches: ["apply Job west/a-dump", "STEP delete again", "apply Job west/a-dump", "delete Deployment west/a"],
+  },
   ...[true, false].flatMap((keepsManagers): WrittenHistory[] => {
     const how = `a restore ${keepsManagers ? "with" : "without"} field managers`;
     const restore = ["restore", { keepsManagers, fromGit: false, atRest: true }, 0] as const;
