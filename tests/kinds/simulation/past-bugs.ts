@@ -615,6 +615,16 @@ export const pastBugs: readonly WrittenHistory[] = [
     ],
     reaches: ["apply Job west/a-dump", "STEP delete again", "apply Job west/a-dump", "delete Deployment west/a"],
   },
+  {
+    name: "a pass that has not seen its nested instance go does not bring back the store that went with it",
+    timing: 1,
+    steps: [
+      order("west/a", { store: true, nested: true }, 20_000),
+      ["lag of reads", { kind: "Vault", ms: 3_000 }, 0],
+      order("west/a", {}, 20_000),
+    ],
+    reaches: ["delete Vault west/a", "!apply StatefulSet west/a-vault"],
+  },
   ...[true, false].flatMap((keepsManagers): WrittenHistory[] => {
     const how = `a restore ${keepsManagers ? "with" : "without"} field managers`;
     const restore = ["restore", { keepsManagers, fromGit: false, atRest: true }, 0] as const;

@@ -129,6 +129,8 @@ async function writeChild(change: Change, writing: Writing): Promise<void> {
   }
   if (change.action === "recreate" || (change.action === "create" && change.after !== undefined))
     return void writing.leaving.push(change.target);
+  // A missing child may have gone with its instance, whose deletion the cache does not show yet.
+  if (change.action === "create" && context.recorded.has(key)) await confirmUndeleted(parent.object, kind);
   const changesSpec = change.action === "change" && change.differences.some(({ path }) => /^spec\b/.test(path));
   if (changesSpec)
     await markEdit(change.live, causeOfChild({ ...change, live: present ?? change.live }, context).isTenants, kind);
