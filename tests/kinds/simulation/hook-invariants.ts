@@ -19,7 +19,7 @@ interface Life {
   /** Whether a foreground deletion is taking its objects right now. */
   isCollecting?: boolean;
   /** The delete hook whose Job a foreground deletion has taken before it had the second owner. It may run once more. */
-  taken?: string;
+  taken?: string | undefined;
   /** By hook, the versions for which it has succeeded. */
   readonly runs: Record<string, string[]>;
 }

@@ -82,7 +82,7 @@ export const pastBugs: readonly WrittenHistory[] = [
         { image: "web:2", replicas: 2, note: "x", volume: false, extra: false, migration: "migrate:1" },
         40_000,
       ),
-      ["edit by hand", { at: place("west/b"), how: "delete the ConfigMap" }, 0],
+      ["edit by hand", { at: place("west/b"), how: "delete the ConfigMap" }, 9],
       ["delete", { at: place("west/b"), how: "Orphan" }, 300],
     ],
     reaches: ["STEP delete", "writes: apply ConfigMap west/b", "App west/b is gone"],
