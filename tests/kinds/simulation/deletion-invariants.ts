@@ -8,7 +8,15 @@ import { tenantKinds, type World } from "./world.ts";
 const isLasting = ({ kind, metadata }: Live) =>
   ["ConfigMap", "Secret", "Deployment"].includes(kind) && !metadata.name?.includes("-");
 
-/** Also keeps `world.lastOwners` and `world.orphaning`. */
+/** Whether an App has taken objects over, and owns none of them yet. */
+function isAdopting(world: World, app: Live): boolean {
+  const taken = ["ConfigMap", "Secret", "Deployment"]
+    .flatMap((kind) => world.find(kind, app.metadata) ?? [])
+    .filter(({ metadata }) => metadata.labels?.["slipway/instance"] !== undefined);
+  return taken.length > 0 && !taken.some((each) => controllerOf(each) || isHeld(each));
+}
+
+/** Also keeps `world.lastOwners`, `world.orphaning` and `world.deletedWhileAdopting`. */
 export function sparesOrphans(world: World): void {
   // reference/hooks.md: "`--cascade=orphan` on an instance that is already being deleted may come too late to keep its children."
   const undecided = new Set<string | undefined>();
@@ -22,6 +30,8 @@ export function sparesOrphans(world: World): void {
       world.orphaning.add(uid);
       if (before?.metadata.deletionTimestamp) undecided.add(uid);
     }
+    if (object.kind === "App" && deletionTimestamp && !before?.metadata.deletionTimestamp && isAdopting(world, object))
+      world.deletedWhileAdopting.add(uid);
     const hasInstance = () => world.all("App").some(({ metadata }) => metadata.uid === controllerOf(object));
     if (before === undefined && world.orphaning.has(controllerOf(object)) && !hasInstance()) late.add(uid);
     if (!isLasting(object) || late.has(uid) || (after && !deletionTimestamp) || world.removed.has(uid)) return;
@@ -36,7 +46,10 @@ export function checkOwnersAtRest(world: World): void {
   const instances = new Map([...world.all("App"), ...world.all("Vault")].map((each) => [each.metadata.uid, each]));
   for (const object of tenantKinds.flatMap(({ kind }) => world.all(kind))) {
     const owner = world.lastOwners.get(object.metadata.uid);
-    if (owner !== undefined && !instances.has(owner) && !world.orphaning.has(owner))
+    // reference/instances.md: "If you delete the instance before it has applied any child, the adopted objects stay, no delete hook runs, and a hook's Job may stay too."
+    const mayStay =
+      world.orphaning.has(owner) || (world.deletedWhileAdopting.has(owner) && object.metadata.labels?.hook);
+    if (owner !== undefined && !instances.has(owner) && !mayStay)
       world.fail("a deletion leaks nothing", `${nameOf(object)} has outlived its instance`);
     const instance = instances.get(controllerOf(object));
     const finalizers = instance?.metadata.finalizers ?? [];

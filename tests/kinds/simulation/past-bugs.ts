@@ -625,6 +625,16 @@ export const pastBugs: readonly WrittenHistory[] = [
     ],
     reaches: ["delete Vault west/a", "!apply StatefulSet west/a-vault"],
   },
+  {
+    name: "an instance that is deleted during its adoption leaves the application and its running migration",
+    timing: 1,
+    hasHooks: true,
+    steps: [
+      ["adopt", { at: place("west/c"), spec: { image: "web:1" }, consents: true }, 700],
+      ["delete", { at: place("west/c"), how: "Background" }, 6_000],
+    ],
+    reaches: ["apply Job west/c-prepare", "STEP delete", "App west/c is gone", "!Job west/c-clean"],
+  },
   ...[true, false].flatMap((keepsManagers): WrittenHistory[] => {
     const how = `a restore ${keepsManagers ? "with" : "without"} field managers`;
     const restore = ["restore", { keepsManagers, fromGit: false, atRest: true }, 0] as const;

@@ -66,6 +66,8 @@ export class World implements AsyncDisposable {
   readonly stripped = new Set<string | undefined>();
   /** The uids of the instances that have had the finalizer `orphan`. */
   readonly orphaning = new Set<string | undefined>();
+  /** The uids of the instances that were deleted before they owned any object that they had taken over. */
+  readonly deletedWhileAdopting = new Set<string | undefined>();
   /** By an object's uid, that of its last controller. A foreground deletion and orphaning remove the reference. */
   readonly lastOwners = new Map<string | undefined, string | undefined>();
   /** The uids of restored objects that do not show which fields the kind had set, and have not been found in order since. */
