@@ -47,6 +47,10 @@ export interface ChildRecord extends StatusNotes {
   readonly followedConfig?: JsonObject | undefined;
   /** Its conditions that have failed and not been fine since; see `status/failing-conditions.ts`. */
   readonly failing?: JsonObject | undefined;
+  /** On a CronJob: when its parent took its present revision, which answers only for later runs. */
+  readonly movedAt?: string | undefined;
+  /** Present on a route that may replace another child, until it works; see `apply/new-routes.ts`. */
+  readonly isNewRoute?: boolean | undefined;
   /** The child as it was when its parent's deletion began, if `post-delete` hooks are made from it. */
   readonly lastSeen?: JsonObject | undefined;
 }

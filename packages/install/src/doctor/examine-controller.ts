@@ -22,6 +22,7 @@ import {
 } from "@slipway/kinds/operations";
 import { formatReference, type KubeClient, type KubernetesObject, objectsAt, textAt, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { storedFindingsOf } from "@slipway/objects/facts";
 import { listFirst } from "@slipway/objects/internal";
 import { deploymentKind } from "../read-installation.ts";
 import { checkPods, type Workload } from "./examine-pods.ts";
@@ -108,19 +109,41 @@ async function checkInstances(definition: KindDefinition, client: KubeClient): P
     const stalled = failures.filter(({ isStalled }) => isStalled);
     // An instance that somebody has deleted is not down.
     const waiting = failures.filter(({ isStalled, reason }) => !isStalled && reason !== "Deleting");
-    return Object.entries({ stalled, "not ready": waiting }).flatMap(([state, groups]) => {
+    const down = Object.entries({ stalled, "not ready": waiting }).flatMap(([state, groups]) => {
       const [first] = groups;
       if (first === undefined) return [];
       const count = groups.flatMap((group) => group.instances).length;
       const example = printable(`${first.instances[0]} (${first.reason})`);
       return warning(`${name}: ${count} of ${countInstances(instances.total)} ${state}, such as ${example}`, remedy);
     });
+    return instances.total === 0 ? down : [...down, ...(await checkConditions(definition, client))];
   } catch (cause) {
     if (!hasReason(cause, "Forbidden")) throw cause;
     return [
       warning(`${name}: you may not list its instances, so they were not checked`, "Run this as an administrator."),
     ];
   }
+}
+
+/** An instance stays ready while a condition of a child fails, as that of a nightly dump does. */
+async function checkConditions({ metadata, spec }: KindDefinition, client: KubeClient): Promise<Finding[]> {
+  const served = (await client.kinds()).find(({ group, kind }) => group === spec.group && kind === spec.kind);
+  const instances = served === undefined ? [] : (await client.list(served)).items;
+  const failing = instances.flatMap((instance) => {
+    const found = storedFindingsOf(instance).find(({ reason }) => reason === "ConditionFailing");
+    return found ? { ...refOf(instance), message: found.message } : [];
+  });
+  if (failing[0] === undefined) return [];
+  const { namespace, name, message } = failing[0];
+  const example = `${namespace && `${namespace}/`}${name}: ${message}`;
+  return [
+    warning(
+      printable(
+        `${metadata.name}: ${failing.length} of ${countInstances(instances.length)} with a failing condition, such as ${example}`,
+      ),
+      printable(`To see more: slipway explain ${metadata.name}/${name}${namespace && ` -n ${namespace}`}`),
+    ),
+  ];
 }
 
 /** Goes by the controller that leads, because an image's name need not tell its version. */

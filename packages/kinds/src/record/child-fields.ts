@@ -18,7 +18,7 @@ function pick(child: JsonObject, fields: readonly string[]): JsonObject {
 
 /** The fields that stay in the record of a child that a pass does not write. */
 export function lastingPartOf(child: JsonObject): JsonObject {
-  return pick(child, [...lastingFields, "upgrade", "failing"]);
+  return pick(child, [...lastingFields, "upgrade", "failing", "movedAt", "isNewRoute"]);
 }
 
 export function haveSameChildren(status: JsonObject, other: JsonObject): boolean {

@@ -25,7 +25,7 @@ export type Finding = Circumstances &
     | About<"Contested", "field" | "holder" | "times">
     | About<"Adopting" | "JobFailed" | "Simulated" | "NoOperator" | "Kept">
     | About<"ClaimLeftBehind" | "NamespaceLeftBehind" | "Unreachable">
-    | About<"ConditionFailing", "type" | "status" | "cause" | "message" | "regressedAt" | "overdue">
+    | About<"ConditionFailing", "type" | "status" | "cause" | "message" | "began" | "regressedAt" | "overdue">
     | About<"NewRevision", "revision" | "movedAt">
     | About<"DuplicateValue", "message">
     | About<"CopyStays", "message">

@@ -60,7 +60,7 @@ export async function runSteps(context: PassContext): Promise<StepResults> {
   const written = await noteUnmanagedFields(await writeChildren(checked, hooks?.awaitsHook, context));
   const workloads = await tendWorkloads(written);
   const judged = await awaitChildren(written);
-  const wanted = findFailingConditions(judged, recordChildren(judged, workloads));
+  const wanted = await findFailingConditions(judged, recordChildren(judged, workloads));
   const advanceHooks = async (): Promise<Findings> => (hooks ? runHooks(hooks, judged, context) : []);
   // The pass that sees the hooks of new code succeed also prunes, so that the instance is not ready before that.
   const ranFirst = plan.dropped.some(({ byNewCode }) => byNewCode) ? await advanceHooks() : undefined;

@@ -27,11 +27,14 @@ import { exitsOf, hasStatusCode, isCustom, isJob, isWorkload, rollsOut, untilSte
 import type { LiveObjects } from "../../../record/children.ts";
 import type { PassContext } from "../context.ts";
 import { diagnosisMs, type Wait } from "../timing.ts";
+import { NewRoutes } from "./new-routes.ts";
+
+type Notes = StatusNotes & Pick<ChildRecord, "isNewRoute">;
 
 interface Verdict {
   readonly readiness: Readiness;
   readonly live?: KubernetesObject;
-  readonly notes?: StatusNotes;
+  readonly notes?: Notes;
   readonly hasLostReport?: boolean;
   /** Whether it is a workload that is not ready while its pods keep crashing. One with a rule of the author is not. */
   readonly mustRun?: boolean;
@@ -51,11 +54,13 @@ export class ChildReadiness {
   readonly #context: PassContext;
   readonly #verdicts = new Map<ObjectKey, Verdict>();
   readonly #rules: ReadinessRules | undefined;
+  readonly #newRoutes: NewRoutes;
   /** The workloads that report to be ready, but do not count as ready yet. */
   readonly #unsteady = new Map<ObjectKey, Pick<Wait, "message" | "recheckMs">>();
 
-  constructor(context: PassContext, rules: ReadinessRules | undefined) {
+  constructor(context: PassContext, rules: ReadinessRules | undefined, dropped: readonly Pick<Target, "ref">[] = []) {
     this.#context = context;
+    this.#newRoutes = new NewRoutes(context.recorded, dropped);
     this.#rules = rules;
   }
 
@@ -66,6 +71,11 @@ export class ChildReadiness {
 
   isReady(key: ObjectKey): boolean {
     return this.#verdicts.get(key)?.readiness.state === "ready";
+  }
+
+  /** Whether the child is a new route that does not work yet, or has yet to be created. */
+  isAwaitedRoute({ key, ref }: Target): boolean {
+    return this.#newRoutes.has(ref) && !this.isReady(key);
   }
 
   /** Whether an operator's report on a child is gone. Children that were made from it then only seem unwanted. */
@@ -79,7 +89,7 @@ export class ChildReadiness {
   }
 
   /** What the child's record has to keep for the next pass. */
-  notesOn(key: ObjectKey): StatusNotes | undefined {
+  notesOn(key: ObjectKey): Notes | undefined {
     return this.#verdicts.get(key)?.notes;
   }
 
@@ -125,8 +135,10 @@ export class ChildReadiness {
     const { key, ref } = change.target;
     const { parent, cause, host } = this.#context;
     const now = host.now();
-    const ownRule = this.#context.rendered.ruleOf?.(live);
-    const rule = ownRule ?? this.#rules?.get(formatGroupKind(ref));
+    const [childRule, kindRule] = [this.#context.rendered.ruleOf?.(live), this.#rules?.get(formatGroupKind(ref))];
+    const isNewRoute = this.#newRoutes.has(ref, live);
+    const ownRule = childRule ?? (isNewRoute && kindRule === undefined ? this.#newRoutes.rule : undefined);
+    const rule = ownRule ?? kindRule;
     const ageMs = now.getTime() - Date.parse(live.metadata.creationTimestamp ?? "");
     const reportsConditions = isCustom(live) && Math.abs(ageMs) < firstConditionMs; // the server's clock may be ahead
     const present = readinessOf(live, { rule, reportsConditions });
@@ -136,11 +148,12 @@ export class ChildReadiness {
     const unsteady = mustRun && present.state === "ready" ? this.#unsteady.get(key) : undefined;
     const wasUp = change.action === "unchanged" && cause.wasReady;
     const isDown = present.state !== "ready" || unsteady !== undefined;
-    const notes: StatusNotes = {
+    const notes: Notes = {
       ...renewNotes(before ?? {}, live, hasNewSpec(change, entry, before), now),
       readiness: isBuiltIn ? undefined : rule === undefined ? "new" : present.state,
       waits: ownRule !== undefined && present.state === "waiting" ? present.message : unsteady?.message,
       mayCrash: mustRun && isDown && (wasUp || before?.mayCrash),
+      isNewRoute,
     };
     const retryMs = present.state === "failed" ? untilDeadlineCountsMs(live, parent.fieldManager, now.getTime()) : 0;
     const silenceMs = notes.readiness === "new" ? firstConditionMs - ageMs : 0;

@@ -60,7 +60,7 @@ interface Writing extends Written {
  */
 export async function writeChildren(plan: PassPlan, awaitsHook: AwaitsHook, context: PassContext): Promise<Written> {
   const predecessors = await findPredecessors(plan, context);
-  const readiness = new ChildReadiness(context, readinessRulesOf(context.revision.code));
+  const readiness = new ChildReadiness(context, readinessRulesOf(context.revision.code), plan.dropped);
   const [live, problems] = [new Map(plan.live), [...plan.problems]];
   const given = { context, plan, awaitsHook, predecessors, readiness, live, problems };
   const writing: Writing = { ...given, entries: new Map(), deferred: new Set(), leaving: [] };

@@ -20,6 +20,8 @@ export interface DropFacts {
   readonly makesRoom?: boolean | undefined;
   /** Whether new code has dropped it, whose `post-upgrade` hooks have yet to pass. @default false */
   readonly awaitsHooks?: boolean | undefined;
+  /** Whether it is an Ingress or a route, and a new route does not work yet. @default false */
+  readonly awaitsRoute?: boolean | undefined;
   /** Whether a wanted child may still take it over, or waits for it to finish. @default false */
   readonly isNeeded?: boolean | undefined;
   /** Whether a wanted child may have depended on it, so that its old pods may still call it. @default false */
@@ -56,6 +58,7 @@ export function decideDropped(facts: DropFacts): DropDecision {
   if (isBlocked && !isUnlisted) return stays("another child is refused");
   if (others === "waiting" && schedule.prune === "WhenReady") return stays("the other children are not ready");
   if (facts.awaitsHooks && !makesRoom) return stays("the post-upgrade hooks have not passed");
+  if (facts.awaitsRoute && !makesRoom) return stays("no Gateway has accepted the new route");
   if (facts.isNeeded || (facts.hadDependents && others === "waiting" && !isUnlisted))
     return stays("another child still needs it");
   if (isTenantsWish) return goes("an edit of the spec has dropped it");

@@ -5,6 +5,7 @@ import { actionRecordOf } from "../../../record/action-record.ts";
 import { type ChildRecords, toChild } from "../../../record/children.ts";
 import { runOf } from "../../../record/hook-run.ts";
 import type { Judged } from "../apply/await-children.ts";
+import { isIngressOrRoute } from "../apply/new-routes.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import { mayMoveDown } from "../ownership/hand-down.ts";
@@ -48,6 +49,7 @@ export async function pruneChildren(judged: Judged, records: ChildRecords, owesH
       hadDependents: isAwaited,
       makesRoom: room.includes(child),
       awaitsHooks: byNewCode && owesHooks,
+      awaitsRoute: isIngressOrRoute(ref) && plan.targets.some((each) => judged.readiness.isAwaitedRoute(each)),
     };
     const facts = { ...child, ...dropFactsOf(live, context), ...found };
     const isNeeded = decideDropped(facts).goes && (await isStillNeeded(child, judged));

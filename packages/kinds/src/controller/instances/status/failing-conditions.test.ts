@@ -26,3 +26,20 @@ test.each([
     after,
   );
 });
+
+const [early, movedAt, late] = ["2026-01-01T01:00:00Z", "2026-01-01T02:00:00Z", "2026-01-01T03:00:00Z"] as const;
+
+test.each([
+  ["a run that began after the move is blamed", undefined, late, by("new", "now")],
+  ["one that began before it is not", undefined, early, {}],
+  ["one that follows a failure is not", { began: early }, late, {}],
+  ["a further run keeps the deadline running", by("new"), late, by("new")],
+  ["a fix waits for no run", by("abandoned"), early, {}],
+  ["nor does a revision that is published again", by("new"), early, {}],
+] as const)("%s", (_, before, began, blame) => {
+  const notes = renewFailing(before && { Run: before }, [{ id: "Run", health: "failing", began }], {
+    ...facts,
+    movedAt,
+  });
+  expect(notes.Run).toEqual({ ...blame, began });
+});
