@@ -32,21 +32,21 @@ const store = (own: object = {}) =>
     `store-${count++}.ts`,
     `kind: "Store", ${spec}, creates: ["statefulsets.apps", "persistentvolumeclaims", "secrets"], reads: ["configmaps"],
     render(chart, { name, spec, secret, lookup }) {
-      const { replicas = 1, cover, password = "plain", broken, needsOffers, prune, unmount, image = "store:1" } = { ...spec, ...${JSON.stringify(own)} };
+      const { replicas = 1, cover, password = "plain", broken, needsOffers, prune, unmount, path = "/data/1", consent, storageClassName, image = "store:1" } = { ...spec, ...${JSON.stringify(own)} };
       if (broken) throw new Error("this spec is broken");
       if (needsOffers && !lookup("configmaps", name + "-shop")?.data?.offers) throw new Error("there are no offers");
       const add = (apiVersion, kind, metadata, more) => new ApiObject(chart, kind, { apiVersion, kind, metadata, ...more });
       const key = password === "none" ? "" : secret("admin");
       add("v1", "Secret", { name }, { stringData: { key: { plain: key, reversed: [...key].reverse().join("") }[password] ?? "" } });
       const disk = { accessModes: ["ReadWriteMany"], resources: { requests: { storage: "1Gi" } } };
-      if (cover) add("v1", "PersistentVolumeClaim", { name: name + "-new" }, { spec: disk });
+      if (cover) add("v1", "PersistentVolumeClaim", { name: name + "-new" }, { spec: { ...disk, storageClassName } });
       const volumes = cover ? [{ name: "new", persistentVolumeClaim: { claimName: name + "-new" } }] : [];
       const volumeMounts = [{ name: "data", mountPath: "/data" }, ...(cover ? [{ name: "new", mountPath: cover }] : [])];
       const labels = { app: name };
-      const annotations = { ...(prune && { "slipway/prune": "true" }), ...(unmount && { "slipway/unmount": unmount }) };
+      const annotations = { ...(prune && { "slipway/prune": "true" }), ...(unmount && { "slipway/unmount": unmount }), ...(consent && { "slipway/data-path": consent }) };
       add("apps/v1", "StatefulSet", { name, annotations }, { spec: {
         replicas, serviceName: name, selector: { matchLabels: labels }, persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete" },
-        template: { metadata: { labels }, spec: { volumes, containers: [{ name: "db", image, volumeMounts }] } },
+        template: { metadata: { labels }, spec: { volumes, containers: [{ name: "db", image, volumeMounts, env: [{ name: "PGDATA", value: path }] }] } },
         volumeClaimTemplates: [{ metadata: { name: "data" }, spec: disk }],
       } });
     }`,
@@ -158,6 +158,38 @@ describe("new code", () => {
       0,
       expect.stringMatching(/Data: +PersistentVolumeClaim\/data-a-0/),
     ]);
+  });
+
+  test("is refused if PGDATA names another folder, until the author names it, and an undo needs no consent", async () => {
+    await using scene = await open("Store");
+    const path = "/data/2";
+    const refused = await scene.plan(store({ path, unmount: "*", consent: "true,/data/*,/data/1" }));
+    expect(refused.code).toBe(1);
+    expect(refused.stdout).toContain('annotate("StatefulSet", { "slipway/data-path": "/data/2" });');
+    expect(await scene.publish(store({ path }))).toMatch(/^RevisionRejected: .*PGDATA/);
+    expect((await scene.plan(store({ path, consent: path, cover: path }))).code).toBe(1);
+    expect((await scene.apply(store({ path, consent: path }))).code).toBe(0);
+    expect((await scene.run("kinds", "undo", "Store")).code).toBe(0);
+    expect(JSON.stringify(await scene.client.get(ref("StatefulSet")))).toContain("/data/1");
+  });
+
+  test("of an outer kind moves PGDATA only with consent, and is undone without", async () => {
+    await using scene = await open("Shop");
+    expect((await scene.plan(shop({ path: "/data/2" }))).stdout).toContain("slipway/data-path=/data/2");
+    expect((await scene.apply(shop({ path: "/data/2", consent: "/data/2" }))).code).toBe(0);
+    expect((await scene.run("kinds", "undo", "Shop")).code).toBe(0);
+    expect(JSON.stringify(await scene.client.get(ref("StatefulSet")))).toContain("/data/1");
+  });
+
+  test("is warned of a class that neither the cluster nor the input has, which --strict refuses", async () => {
+    await using scene = await open("Shop");
+    const module = shop({ cover: "/cache", storageClassName: "fast" });
+    const warned = await scene.plan(module);
+    expect([warned.code, summaryOf(warned)]).toEqual([0, expect.stringContaining("StorageClass fast does not exist")]);
+    expect((await scene.plan(module, "--strict")).code).toBe(1);
+    const fast =
+      "{ apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: { name: fast }, provisioner: a.example/b }";
+    expect(await scene.plan(module, folder.write("fast.yaml", fast), "--strict")).toMatchObject({ code: 0 });
   });
 
   test("is refused if its retention policy deletes a claim, until the author consents", async () => {

@@ -100,6 +100,7 @@ const ofHelm = {
   annotations: { "meta.helm.sh/release-name": "old" },
 };
 const withClaim = "claim(name + '-data'); web(name + '-' + chart.namespace, { claim: name + '-data' })";
+const withData = (path: string) => `db(name, { env: [{ name: "PGDATA", value: ${path} }] })`;
 const deleting = "persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' }";
 const service = "object('v1', 'Service', name, { spec: { ports: [{ port: 80 }] } })";
 const failsUntilFixed = "fails: lookup('configmaps', 'fixed') ? undefined : true";
@@ -138,6 +139,22 @@ const scenes: Record<RemedyName, readonly [Scene, ...Scene[]]> = {
     ),
   ],
   AllowUnmount: [refused(withClaim, withClaim.replaceAll("-data", "-disk"), (stage) => stage.says("web", "web-data"))],
+  AllowDataPath: [refused(withData("'/data/1'"), withData("'/data/' + name"), has("StatefulSet/web", '"/data/web"'))],
+  RepointClaim: [
+    {
+      repeats: true,
+      async provoke(stage) {
+        const inner = await openStage();
+        await inner.publish(withData("spec.path"));
+        const nesting = (path: string) =>
+          `object("acme.example/v1", "${inner.kind}", name, { spec: { path: "${path}" } })`;
+        await stage.publish(nesting("/data/1"), 0, "", inner.kind);
+        await order(stage).then(() => isReady(stage));
+        return stage.publish(nesting("/data/2"), 1, "", inner.kind);
+      },
+      through: has("StatefulSet/shop", "/data/2"),
+    },
+  ],
   AllowPrune: [
     refused(
       `db(name, { replicas: 2, ${deleting} })`,

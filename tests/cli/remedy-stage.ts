@@ -28,11 +28,11 @@ const parts = `
   const object = (apiVersion, kind, name, more, annotations) => add({ apiVersion, kind, metadata: { name, annotations }, ...more });
   const settings = (name, data = {}) => object("v1", "ConfigMap", name, { data });
   const claim = (name) => object("v1", "PersistentVolumeClaim", name, { spec: disk });
-  const workload = (kind, name, { app = name, image = "web:1", failure, claim, path = "/data", envFrom, ...spec } = {}) =>
+  const workload = (kind, name, { app = name, image = "web:1", failure, claim, path = "/data", env, envFrom, ...spec } = {}) =>
     object("apps/v1", kind, name, { spec: { selector: { matchLabels: { app } }, ...spec, template: {
       metadata: { labels: { app }, annotations: failure && { "slipway/failure": failure } },
       spec: {
-        containers: [{ name: "web", image, envFrom, volumeMounts: (claim || spec.volumeClaimTemplates) && [{ name: claim ? "files" : "data", mountPath: path }] }],
+        containers: [{ name: "web", image, env, envFrom, volumeMounts: (claim || spec.volumeClaimTemplates) && [{ name: claim ? "files" : "data", mountPath: path }] }],
         volumes: claim && [{ name: "files", persistentVolumeClaim: { claimName: claim } }],
       },
     } } });
@@ -83,12 +83,12 @@ export async function openStage() {
     reach,
     get: (reference: string) => client.get(ref(reference)),
     /** Publishes a kind whose `render` has `body`, and resolves to what the command has printed. */
-    async publish(body: string, expected = 0, settings = "") {
+    async publish(body: string, expected = 0, settings = "", nested?: string) {
       repeat = ({ lines = "", rollout = "" }) => {
         const module = folder.kind(
           `${kind}-${count++}.ts`,
           `kind: "${kind}", spec: { type: "object", "x-kubernetes-preserve-unknown-fields": true }, reads: ["configmaps"], holdsData: ["services"],
-          creates: ["configmaps", "secrets", "services", "persistentvolumeclaims", "deployments.apps", "statefulsets.apps", "jobs.batch"],
+          creates: ["configmaps", "secrets", "services", "persistentvolumeclaims", "deployments.apps", "statefulsets.apps", "jobs.batch"${nested ? `, "${nested.toLowerCase()}s.acme.example"` : ""}],
           rollout: { ${settings}${rollout} },
           render(chart, { name, spec, secret, lookup }) {
             ${lines}

@@ -2,6 +2,7 @@
 
 export { findingsFormat, type StoredFinding, storedFindingsOf } from "@slipway/objects/facts";
 export { deleteObject, updateObject } from "./apply/apply-change.ts";
+export { classesOf, noteAbsentClasses } from "./consequences/absent-classes.ts";
 export type { Comparison, Consequence } from "./consequences/consequence.ts";
 export { findConsequences, type ListIn, readClaims } from "./consequences/find-consequences.ts";
 export { findUnmounted, type Mount, mountsOf, podSpecOf } from "./consequences/mounts.ts";

@@ -10,7 +10,14 @@ import {
   isKindDefinition,
   printable,
 } from "@slipway/kinds/operations";
-import { type Compiled, isJsonObject, type JsonObject, type KubeClient, textAt } from "@slipway/objects";
+import {
+  type Compiled,
+  isJsonObject,
+  type JsonObject,
+  type KubeClient,
+  type KubernetesObject,
+  textAt,
+} from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { CliHost } from "../host.ts";
 import { formatMissingPodRight } from "./format-pod-right.ts";
@@ -80,6 +87,7 @@ export async function previewKinds(
   const released = innermostFirst(definitions.map((definition) => ({ kind: { definition } }))).map(
     ({ kind }) => kind.definition,
   );
+  const input = objects.filter((each): each is KubernetesObject => isJsonObject(each.metadata));
   const lister = readingOnce(client);
   for (const definition of released.toReversed()) {
     const outer = previewed.map(({ preview }) => preview);
@@ -87,7 +95,7 @@ export async function previewKinds(
     previewed.unshift({
       definition,
       gains: await readGains(definition.metadata.name ?? "", objects, client, signal),
-      preview: await previewKind(definition, client, renderer, { signal, onProgress, released, outer, lister }),
+      preview: await previewKind(definition, client, renderer, { signal, onProgress, released, input, outer, lister }),
     });
   }
   const { ordered, schedules, notes } = await previewRelease(previewed, lister, host.server.now(), signal);

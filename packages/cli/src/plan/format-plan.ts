@@ -85,8 +85,8 @@ export function formatDestination({ server, context }: Destination): string {
   return `Cluster: ${server} (context ${context})`;
 }
 
-export function formatNote({ object, text }: Plan["notes"][number]): string {
-  return `  note: ${object}: ${text}`;
+export function formatNote({ object, text, isWarning }: Plan["notes"][number]): string {
+  return `  ${isWarning ? "warning" : "note"}: ${object}: ${text}`;
 }
 
 type RowStyle = Pick<FormatPlanOptions, "isComplete" | "now">;

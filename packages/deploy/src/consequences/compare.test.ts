@@ -1,9 +1,11 @@
+import { readFileSync } from "node:fs";
 import { diffObjects, type JsonObject, type KubernetesObject } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
 import { expect, test } from "vitest";
 import type { Change } from "../model/change.ts";
 import { createTarget } from "../model/target.ts";
 import { findConsequences } from "./find-consequences.ts";
+import { dataVariables } from "./moved-data.ts";
 import { describeConsequence } from "./wording.ts";
 
 const object = (reference: string, more: JsonObject = {}): KubernetesObject => {
@@ -116,6 +118,8 @@ const variables = (all: Record<string, string | JsonObject>) => ({
   ),
 });
 const mounted = (more: JsonObject) => ({ volumeMounts: [{ name: "a", mountPath: "/data", ...more }] });
+const usualPath = "/var/lib/postgresql/data";
+const usual = mounted({ mountPath: usualPath });
 const byExpression = (V: string | JsonObject) => ({ ...mounted({ subPathExpr: "$(V)" }), ...variables({ V }) });
 const [pgData, field] = [
   (PGDATA: string) => variables({ PGDATA }),
@@ -123,8 +127,18 @@ const [pgData, field] = [
 ];
 
 test.for<[string, JsonObject, JsonObject, string]>([
-  ["a variable names another folder", pgData("/data/13"), pgData("/data/16"), "DataPathChanged a"],
-  ["a variable leaves the claim", pgData("/data"), pgData("/srv"), "DataPathChanged a"],
+  ["a variable names another folder", pgData("/data/13"), pgData("/data/16"), "DataFolderChanged a"],
+  ["an unlisted variable does", variables({ LOGS: "/data/a" }), variables({ LOGS: "/data/b" }), "DataPathChanged a"],
+  ["PGDATA is removed", pgData("/data/13"), {}, "DataFolderChanged a"],
+  ["PGDATA leaves the image's folder", usual, { ...usual, ...pgData(`${usualPath}/db`) }, "DataFolderChanged a"],
+  ["PGDATA repeats the image's folder", usual, { ...usual, ...pgData(usualPath) }, ""],
+  [
+    "a subPath moves under PGDATA",
+    pgData("/data"),
+    { ...pgData("/data"), ...mounted({ subPath: "b" }) },
+    "SubPathChanged a, DataFolderChanged a",
+  ],
+  ["a variable leaves the claim", pgData("/data"), pgData("/srv"), "DataFolderChanged a"],
   ["an option does, in another spelling", { args: ["--dir=/data"] }, { args: ["--dir", "/srv"] }, "DataPathChanged a"],
   ["the folder is spelled otherwise", pgData("/data/13"), variables({ V: "13", PGDATA: "/data/$(V)/" }), ""],
   [
@@ -150,7 +164,12 @@ test.for<[string, JsonObject, JsonObject, string]>([
 test("settings: variables that double each other are not expanded without end", async () => {
   const doubling = Array.from({ length: 64 }, (_, index) => [`V${index + 1}`, `$(V${index})$(V${index})`]);
   const version = (PGDATA: string) => [program(variables({ V0: "x", ...Object.fromEntries(doubling), PGDATA }))];
-  expect(await compare(version("/data/13"), version("/data/16"), [claim("a")])).toBe("DataPathChanged a");
+  expect(await compare(version("/data/13"), version("/data/16"), [claim("a")])).toBe("DataFolderChanged a");
+});
+
+test("settings: the manual lists the variables that say where the data is", () => {
+  const page = readFileSync(new URL("../../../../docs/reference/workloads.md", import.meta.url), "utf8");
+  expect(/These variables say[^.]*/.exec(page)?.[0].match(/[A-Z_]{4,}/g)).toEqual(dataVariables);
 });
 
 test("settings: a ConfigMap names another folder", async () => {
@@ -158,7 +177,7 @@ test("settings: a ConfigMap names another folder", async () => {
     object("ConfigMap/c", { data: { PGDATA } }),
     program({ envFrom: [{ configMapRef: { name: "c" } }] }),
   ];
-  expect(await compare(version("/data/13"), version("/data/16"), [claim("a")])).toBe("DataPathChanged a");
+  expect(await compare(version("/data/13"), version("/data/16"), [claim("a")])).toBe("DataFolderChanged a");
 });
 
 const set = (replicas: number | undefined, whenScaled?: string, more: JsonObject = {}) =>

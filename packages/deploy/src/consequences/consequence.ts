@@ -52,8 +52,12 @@ export type Consequence = { readonly ref: ObjectRef } & (
   /** `to` has the paths at which the container now has the claim. */
   | ({ readonly reason: "ClaimMoved"; readonly to: readonly string[] } & Place)
   | ({ readonly reason: "SubPathChanged"; readonly from: string; readonly to: string } & Place)
-  /** `setting` names the variable or option that had `path`, and now has `to`. */
-  | ({ readonly reason: "DataPathChanged"; readonly setting: string; readonly to: string } & Place)
+  /** `setting` names the variable or option that had `path`, and now has `to`. `DataFolderChanged`: it is known to say where the data is. */
+  | ({
+      readonly reason: "DataPathChanged" | "DataFolderChanged";
+      readonly setting: string;
+      readonly to: string;
+    } & Place)
   | {
       readonly reason: "ClaimsScaledAway";
       readonly claims: readonly ObjectRef[];

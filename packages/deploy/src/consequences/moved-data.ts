@@ -5,6 +5,22 @@ import type { Comparison, Consequence } from "./consequence.ts";
 import { ContainerInputs } from "./container-inputs.ts";
 import { isAppliedBy, type Mount, mountsOf, podSpecOf } from "./mounts.ts";
 
+/** The variables that say where a server has its data. Pointed elsewhere, it starts empty, and is ready. */
+export const dataVariables: readonly string[] = [
+  "PGDATA",
+  "POSTGRESQL_DATA_DIR",
+  "MYSQL_DATA_DIR",
+  "MARIADB_DATA_DIR",
+  "MONGODB_DATA_DIR",
+  "REDIS_DATA_DIR",
+  "ETCD_DATA_DIR",
+  "KAFKA_LOG_DIRS",
+  "RABBITMQ_MNESIA_BASE",
+];
+
+/** What PostgreSQL's image sets, up to version 17. */
+const imageDefault = ["the variable PGDATA", "/var/lib/postgresql/data"] as const;
+
 /** One entry of a container's `volumeMounts` or `volumeDevices`. */
 interface Folder {
   readonly path: string;
@@ -20,7 +36,7 @@ interface Container {
   /** The key of its workload, and its name. */
   readonly id: string;
   readonly folders: readonly Folder[];
-  readonly inputs: ContainerInputs;
+  readonly settings: Map<string, string>;
 }
 
 /** @param unmounted these have a consequence of their own */
@@ -30,6 +46,8 @@ export function findMovedData(
 ): readonly Consequence[] {
   if (before.every((each) => mountsOf(each).length === 0)) return [];
   const [earlier, later] = [ContainerInputs.of(before).map(containerOf), ContainerInputs.of(after).map(containerOf)];
+  addImageDefault(earlier, later);
+  addImageDefault(later, earlier);
   const [known, byId] = [new Set(earlier.map(({ id }) => id)), new Map(later.map((each) => [each.id, each]))];
   const fresh = later.filter(({ id, folders }) => !known.has(id) && folders.length > 0);
   const gone = new Set(unmounted.map(({ claim }) => formatObjectKey(claim)));
@@ -48,8 +66,16 @@ export function findMovedData(
   );
   // Several containers of a pod often have the same mounts.
   const idOf = (each: Consequence): string =>
-    `${each.reason} ${formatObjectKey(each.ref)} ${"path" in each && each.path}`;
+    `${each.reason} ${formatObjectKey(each.ref)} ${"path" in each && each.path} ${"setting" in each && each.to}`;
   return [...groupBy(found, idOf).values()].map(([first]) => first);
+}
+
+/** If only one side of a change sets PGDATA, its containers have the image's value on the other side. */
+function addImageDefault(side: readonly Container[], otherSide: readonly Container[]): void {
+  const hasVariable = ({ settings }: Container): boolean => settings.has(imageDefault[0]);
+  if (side.some(hasVariable)) return;
+  const ids = new Set(otherSide.filter(hasVariable).map(({ id }) => id));
+  for (const { id, settings } of side) if (ids.has(id)) settings.set(...imageDefault);
 }
 
 /** The new containers that may be a renamed one, or one of a renamed workload. Each of them has its claim. */
@@ -90,17 +116,20 @@ function compareFolder(folder: Folder, container: Container, next: Container): r
 
 /** A setting such as PGDATA says where in a claim the program looks. */
 function compareSettings(folder: Folder, container: Container, next: Container): readonly Consequence[] {
-  const later = next.inputs.settings();
-  return [...container.inputs.settings()].flatMap(([setting, text]) => {
-    const texts = [text, later.get(setting) ?? ""];
+  return [...container.settings].flatMap(([setting, text]) => {
+    const texts = [text, next.settings.get(setting) ?? ""];
     if (setting.startsWith("argument") || !texts.every((each) => /^\/\S*$/.test(each))) return [];
     const [path = "", to = ""] = texts.map(clean);
-    if (path === to || serverOf(container, path) !== folder) return [];
+    if (serverOf(container, path) !== folder) return [];
     const server = serverOf(next, to);
-    if (server && isSameClaim(server, folder) && subPathAt(server, to) === subPathAt(folder, path)) return [];
+    const isInClaim = server !== undefined && isSameClaim(server, folder);
+    if (isInClaim && subPathAt(server, to) === subPathAt(folder, path)) return [];
+    const isKnown = dataVariables.some((name) => setting === `the variable ${name}`);
+    // Under an unchanged value, it is the mounts that have changed, and those have consequences of their own.
+    if (path === to && !(isKnown && isInClaim)) return [];
     return folder.mounts.map(
       (mount): Consequence => ({
-        reason: "DataPathChanged",
+        reason: isKnown ? "DataFolderChanged" : "DataPathChanged",
         ref: mount.claim,
         mount,
         container: next.description,
@@ -146,7 +175,7 @@ function containerOf(inputs: ContainerInputs): Container {
     mounts: all.filter(({ volume }) => volume === each.name),
   }));
   const description = `the container ${name} of ${workload.kind}/${workload.metadata.name}`;
-  return { name, description, id, folders, inputs };
+  return { name, description, id, folders, settings: new Map(inputs.settings()) };
 }
 
 /** `/data/`, `data` and `/srv/../data` are the same folder. */

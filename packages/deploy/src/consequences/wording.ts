@@ -43,6 +43,11 @@ const rows: { readonly [Reason in Consequence["reason"]]: Row<Consequence & { re
     topic: "Data",
     says: (it) => `${it.setting} goes from ${it.path} to ${it.to}, so ${it.container} may not find its data`,
   },
+  DataFolderChanged: {
+    topic: "Data",
+    says: (it) =>
+      `${it.setting} ${it.path === it.to ? `stays ${it.to}, which becomes another folder of the claim` : `goes from ${it.path} to ${it.to}`}, so ${it.container} may not find its data`,
+  },
   ClaimsScaledAway: {
     topic: "Data",
     says: ({ claims, from, to }) =>

@@ -139,4 +139,6 @@ export interface Note {
   readonly text: string;
   /** What the change costs, if the note is about that: `Data`, `Interruptions` or `Rights`. */
   readonly topic?: string | undefined;
+  /** Whether it is about a likely mistake. @default false */
+  readonly isWarning?: boolean | undefined;
 }

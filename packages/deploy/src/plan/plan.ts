@@ -29,7 +29,7 @@ import { findReleases, type HelmRelease } from "./helm-releases.ts";
 import { type HookPlan, planHooks } from "./hooks.ts";
 import { awaitKind, refuseUnknownKinds } from "./late-kinds.ts";
 import { guardMoves } from "./moves.ts";
-import { noteConsequences } from "./note-consequences.ts";
+import { noteConsequences, noteNewClasses } from "./note-consequences.ts";
 import type { PlanOptions } from "./options.ts";
 import { type ApplyOrder, orderTargets } from "./order.ts";
 import { type Prepared, prepare } from "./prepare.ts";
@@ -148,6 +148,7 @@ export async function planRun(
   const hookPlan = await planHooks(givenHooks, { changes, removals, releases, stored, order }, options, context);
   const notes = [
     ...(await noteConsequences(all, changes, removals, context)),
+    ...(await noteNewClasses(changes, hookPlan.steps, context)),
     ...prepared.notes,
     ...hookPlan.notes,
     ...order.notes,

@@ -1,6 +1,6 @@
 /** Carries out `annotate` and `keepClaim` on the rendered children, after the author's patches. */
 import type { JsonObject } from "@slipway/objects";
-import { fillName, matchName, unmountAnnotation } from "../record/name-patterns.ts";
+import { dataPathAnnotation, fillName, matchName, unmountAnnotation } from "../record/name-patterns.ts";
 
 export interface KeptClaim {
   readonly workload: string;
@@ -66,8 +66,10 @@ export function amendChildren(
   }
   for (const { children, annotations: added } of annotations) {
     for (const [{ metadata }] of select(children)) {
-      const claims = [metadata.annotations, added].flatMap((each) => each?.[unmountAnnotation] ?? []).join();
-      metadata.annotations = { ...metadata.annotations, ...added, ...(claims && { [unmountAnnotation]: claims }) };
+      const lists = [unmountAnnotation, dataPathAnnotation]
+        .map((key) => [key, [metadata.annotations, added].flatMap((each) => each?.[key] ?? []).join()])
+        .filter(([, list]) => list !== "");
+      metadata.annotations = { ...metadata.annotations, ...added, ...Object.fromEntries(lists) };
     }
   }
   return all;

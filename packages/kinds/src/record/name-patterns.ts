@@ -3,6 +3,9 @@
 /** On any child: the claims that a revision may unmount, as patterns with commas between them. On a claim, "true" means itself. */
 export const unmountAnnotation = "slipway/unmount";
 
+/** On any child, or on a claim: the paths at which a revision may point a variable such as PGDATA, with commas between them. */
+export const dataPathAnnotation = "slipway/data-path";
+
 /** Returns the text for which `*` stands, or `undefined` if the name does not match. */
 export function matchName(pattern: string, name: string, instance: string): string | undefined {
   const [start = "", end, more] = pattern.replaceAll("{name}", instance).split("*");

@@ -10,10 +10,12 @@ type RemedyCost = "nothing" | "an interruption" | "a check" | "fields" | "data";
 export type RemedyName =
   | "KeepClaim"
   | "AllowUnmount"
+  | "AllowDataPath"
   | "AllowPrune"
   | "AllowReplacement"
   | "RaisePruneLimit"
   | "ReleaseClaim"
+  | "RepointClaim"
   | "ReleaseChild"
   | "ScaleDown"
   | "ForgetSecrets"
@@ -42,11 +44,13 @@ export type RemedyName =
 export const remedyTable: Readonly<Record<RemedyName, { readonly form: string; readonly cost: RemedyCost }>> = {
   KeepClaim: { form: "keepClaim(…);", cost: "nothing" },
   AllowUnmount: { form: 'annotate(…, { "slipway/unmount": … });', cost: "data" },
+  AllowDataPath: { form: 'annotate(…, { "slipway/data-path": … });', cost: "data" },
   AllowPrune: { form: 'annotate(…, { "slipway/prune": "true" });', cost: "data" },
   AllowReplacement: { form: 'annotate(…, { "slipway/replace-on-change": "true" });', cost: "an interruption" },
   RaisePruneLimit: { form: "pruneLimit: 1", cost: "a check" },
 
   ReleaseClaim: { form: "kubectl annotate … slipway/unmount=true", cost: "data" },
+  RepointClaim: { form: "kubectl annotate … --overwrite slipway/data-path=…", cost: "data" },
   ReleaseChild: { form: "kubectl annotate … slipway/prune=true", cost: "data" },
   ScaleDown: { form: "kubectl scale statefulset …", cost: "data" },
   ForgetSecrets: { form: "kubectl annotate … slipway/generated-secret-", cost: "data" },

@@ -32,6 +32,7 @@ import { withdrawnMessage } from "../../rollout-model/describe.ts";
 import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
 import { commandTargetOf, isLagging } from "../../rollout-model/rollout.ts";
 import { resourceNameOf } from "../instances/cache/resources.ts";
+import { withComingClasses } from "../rollouts/check-classes.ts";
 import type { InstancePreview } from "../rollouts/preview.ts";
 import { previewInstances } from "../rollouts/preview-instances.ts";
 import { findRevision } from "../rollouts/revisions.ts";
@@ -68,6 +69,8 @@ export interface KindPreview {
 interface PreviewOptions extends RequestOptions {
   /** The definitions that are published along with this one. @default none */
   readonly released?: readonly KindDefinition[] | undefined;
+  /** All objects that are applied along with it. @default none */
+  readonly input?: readonly KubernetesObject[] | undefined;
   /** The previews of the kinds among them that may nest this one. @default none */
   readonly outer?: readonly KindPreview[] | undefined;
   /** Lists the cluster's definitions, which are large, so that the previews of one plan can share the list. @default the client */
@@ -85,7 +88,14 @@ export async function previewKind(
   definition: KindDefinition,
   client: KubeClient,
   renderer: Renderer,
-  { signal = new AbortController().signal, onProgress, released = [], outer = [], lister }: PreviewOptions = {},
+  {
+    signal = new AbortController().signal,
+    onProgress,
+    released = [],
+    input = [],
+    outer = [],
+    lister,
+  }: PreviewOptions = {},
 ): Promise<KindPreview> {
   const name = definition.metadata.name ?? "";
   const checked = await checkDefinition(definition, client, { signal, released, outer, lister });
@@ -105,7 +115,7 @@ export async function previewKind(
   await using kind = await openKind(state, options, () => onProgress?.(0, lagging.length));
   signal.throwIfAborted();
   if (kind.failure !== undefined) throw new SlipwayError(`${name}: ${kind.failure}`, { code: "READ_FAILED" });
-  const reader = readingOnce(client);
+  const reader = withComingClasses(readingOnce(client), input);
   await using nested = new PublishedKinds({ client: childClient, kinds, renderer, signal, released });
   const running = present && (await findRevision(present as KindDefinition, present, { client, signal })); // its schema is in the CRD
   const moving = await previewInstances(lagging, revision, kind, {

@@ -49,8 +49,12 @@ export class Above implements Inherited {
     this.#touched.push(...refs);
   }
 
-  noteRead({ group, kind, namespace, name }: ObjectRef, isList: boolean): void {
-    this.mayPass ||= this.#touched.some(
+  noteRead(ref: ObjectRef, isList: boolean): void {
+    this.mayPass ||= this.touches(ref, isList);
+  }
+
+  touches({ group, kind, namespace, name }: ObjectRef, isList = false): boolean {
+    return this.#touched.some(
       (each) =>
         each.group === group &&
         each.kind === kind &&

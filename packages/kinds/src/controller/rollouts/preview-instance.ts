@@ -15,6 +15,7 @@ import { type PassPlan, planPass } from "../instances/plan/plan-pass.ts";
 import { type RenderRequest, requestFor } from "../instances/render/render-request.ts";
 import { findingOfRefusal } from "../instances/status/refusals.ts";
 import { Above } from "./changes-above.ts";
+import { checkClasses } from "./check-classes.ts";
 import { checkPods } from "./check-pods.ts";
 import { describeChildren, describeCosts, describeOffers, type PlannedConsequence } from "./describe-plan.ts";
 import { findNewHookNames } from "./new-hook-names.ts";
@@ -82,9 +83,8 @@ async function preview(
   const nested = await previewNested(plan, context, { findNested, above: below, preview: previewInstance });
   if (nested.failure) return { ...nested.failure, consequences: [...consequences, ...nested.consequences] };
   const isRisk = ({ topic }: PlannedConsequence): boolean => topic === "Data" || topic === "Interruptions";
-  const risks = describeCosts(plan.costs, [], secrets)
-    .filter(isRisk)
-    .map(({ text }) => text);
+  const absent = await checkClasses(plan, context, above);
+  const risks = [...describeCosts(plan.costs, [], secrets), ...absent].filter(isRisk).map(({ text }) => text);
   const warnings = [
     ...[...checked.warnings, ...risks, ...notesOf(plan)].map((each) => secrets.mask(each)),
     ...nested.warnings,
@@ -101,7 +101,7 @@ async function preview(
       isNew: isReady && standing === "free" && !predatesMark && !(live && uniqueValuesOf(live).includes(value)),
       isDuplicate: standing === "duplicate",
     })),
-    ...withData([...consequences, ...nested.consequences]),
+    ...withData([...consequences, ...absent, ...nested.consequences]),
     ...(allHooks.length > 0 && { hooks: allHooks, newHooks: await findNewHookNames(hooks, plan, context) }),
     ...(warnings.length > 0 && { warnings }),
     ...(context.rendered.needs !== undefined && { waits: secrets.mask(context.rendered.needs) }),

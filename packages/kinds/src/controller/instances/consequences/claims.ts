@@ -1,8 +1,8 @@
-/** Reads claims, and the consent to leave one behind. */
+/** Reads claims, and the consent to leave their data behind. */
 import type { ListIn } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
-import { matchName, unmountAnnotation } from "../../../record/name-patterns.ts";
+import { dataPathAnnotation, matchName, unmountAnnotation } from "../../../record/name-patterns.ts";
 import { claimKind } from "../cache/resources.ts";
 import { listingWith } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
@@ -18,6 +18,13 @@ export function mayUnmount(claim: ObjectRef, objects: readonly KubernetesObject[
           : matchName(pattern.trim(), claim.name, parent.object.metadata.name ?? "") !== undefined,
       ),
   );
+}
+
+/** Whether one of the objects names this path. A `*` would consent to every later move too, so it is no pattern here. */
+export function mayPointAt(path: string, objects: readonly KubernetesObject[], { parent }: PassContext): boolean {
+  return objects
+    .flatMap(({ metadata }) => metadata.annotations?.[dataPathAnnotation]?.split(",") ?? [])
+    .some((named) => [path, `${path}/`].includes(named.trim().replaceAll("{name}", parent.object.metadata.name ?? "")));
 }
 
 /** The pass's reader may answer from before a claim was bound, so it lists only the pods. */

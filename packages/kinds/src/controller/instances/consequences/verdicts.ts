@@ -20,6 +20,7 @@ export const verdicts: Partial<Record<Consequence["reason"], Readonly<Record<Ask
   ClaimCovered: mounts,
   DataDeleted: { code: "refused", rollback: "refused", undo: "withheld", edit: "said", other: "withheld" },
   ClaimsScaledAway: { code: "refused", rollback: "withheld", undo: "withheld", edit: "said", other: "withheld" },
+  DataFolderChanged: { ...forCode, rollback: "said" },
   SecretIgnored: forCode,
   ServiceCutOff: forCode,
 };

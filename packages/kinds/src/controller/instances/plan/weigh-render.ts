@@ -20,7 +20,7 @@ import {
   mayBeAddedByOthers,
   withChildrenAfter,
 } from "../consequences/before-and-after.ts";
-import { listerOf, mayUnmount } from "../consequences/claims.ts";
+import { listerOf, mayPointAt, mayUnmount } from "../consequences/claims.ts";
 import { findAnyData, findLostData } from "../consequences/find-data.ts";
 import { type Cost, type Verdict, verdictOf } from "../consequences/verdicts.ts";
 import type { PassContext } from "../context.ts";
@@ -42,6 +42,7 @@ const guarded: ReadonlySet<Consequence["reason"]> = new Set([
   "ClaimUnmounted",
   "ClaimCovered",
   "ClaimsScaledAway",
+  "DataFolderChanged",
   "SecretDropped",
 ]);
 
@@ -141,8 +142,13 @@ function judge(consequence: Consequence, facts: Facts, context: PassContext): Ve
   const { reason, ref } = consequence;
   const key = formatObjectKey(ref);
   const claimOf = (each: typeof ref): readonly KubernetesObject[] => [claims?.get(formatObjectKey(each)) ?? []].flat();
+  const wanted = [...prepared.targets, ...prepared.hooks].map(({ body }) => body);
+  if (consequence.reason === "DataFolderChanged") {
+    // In a pass, only the mark of new code tells a parent's release from its way back.
+    const mayBeReturn = !context.preview && !context.cause.by.has("revision") && !context.cause.isNewCode;
+    if (mayBeReturn || mayPointAt(consequence.to, [...wanted, ...claimOf(ref)], context)) return "said";
+  }
   if (reason === "ClaimUnmounted" || reason === "ClaimCovered") {
-    const wanted = [...prepared.targets, ...prepared.hooks].map(({ body }) => body);
     if (mayUnmount(ref, [...wanted, ...claimOf(ref)], context)) return "said";
     if (isFromBackup(context)) return "refused";
   }

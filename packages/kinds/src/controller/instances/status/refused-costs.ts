@@ -2,7 +2,7 @@
 
 import { type Consequence, deletesClaims, listClaims, type Mount, shortName } from "@slipway/deploy/engine";
 import { formatApiVersion, formatObjectKey, type KubernetesObject } from "@slipway/objects";
-import { groupBy, keyOf, remedy } from "@slipway/objects/facts";
+import { groupBy, keyOf, remedy, shellWord } from "@slipway/objects/facts";
 import { listSome } from "../../../definition/names.ts";
 import type { KeptClaim } from "../../../guest/amend-children.ts";
 import { argumentsFor } from "../../../record/kubectl-arguments.ts";
@@ -11,6 +11,7 @@ import { successorsOf } from "./claim-successors.ts";
 import {
   annotateLine,
   claimCommands,
+  dataPathLine,
   keepClaimLine,
   keptClaimOf,
   pasteAdvice,
@@ -49,6 +50,7 @@ export function describeRefusedCosts(
   return [
     ...byVolume(unmounted).flatMap((some) => describeUnmounted(some, unmounted, setting)),
     ...byVolume(having("ClaimCovered")).flatMap((some) => describeCovered(some, setting)),
+    ...byVolume(having("DataFolderChanged")).flatMap((some) => describeRepointed(some, setting)),
     ...describeDeleted(deleted),
     ...having("ClaimsScaledAway").flatMap((each) => describeScaledAway(each, setting)),
     ...describeIgnored(having("SecretIgnored")),
@@ -108,6 +110,21 @@ function describeCovered(found: OfMounts<Having<"ClaimCovered">>, setting: Setti
     `the new code would give ${container} the claim ${by} at ${path}, where it has data of the claim ${namesOf(found)}.`,
     `To keep that data in use, leave its claim at ${path} and give the other one a path of its own, for example with the chart's values for persistence.`,
     `Only if the data there is to be left behind, or a hook copies it, ${release(found, setting, pasteAdvice)}`,
+  ];
+}
+
+function describeRepointed(found: OfMounts<Having<"DataFolderChanged">>, setting: Setting): readonly string[] {
+  const [{ ref, mount, container, setting: variable, path, to }] = found;
+  const paths = [...new Set(found.map((each) => each.to))].join();
+  const claims = `pvc ${[...new Set(found.map((each) => each.ref.name))].join(" ")} -n ${ref.namespace}`;
+  const line = setting.isParents ? undefined : dataPathLine(mount, paths, setting);
+  const consent = line ? `${pasteAdvice} ${line}` : `run ${remedy("RepointClaim", claims, shellWord(paths))}.`;
+  return [
+    path === to
+      ? `the new code would mount another folder of the claim ${namesOf(found)} at ${path}, where ${variable} of ${container} points.`
+      : `the new code would point ${variable} of ${container} at ${to}, but its data is at ${path}, in the claim ${namesOf(found)}.`,
+    `To keep it in use, leave ${path === to ? "the mount as it is" : `the variable at ${path}`}.`,
+    `Only if the data is to be left behind, or something moves it there, ${consent}`,
   ];
 }
 

@@ -29,13 +29,26 @@ export function annotateLine(
 
 /** Returns `undefined` if no child is left to carry the annotation. */
 export function unmountLine({ claim, workload, isFromTemplate }: Mount, rendering: Rendering): string | undefined {
-  const { wanted, instance } = rendering;
+  const carrier = carrierFor(workload, rendering);
+  const pattern = patternOf(isFromTemplate ? claim.name.replace(/\d+$/, "*") : claim.name, rendering.instance);
+  return carrier && remedy("AllowUnmount", carrier, JSON.stringify(pattern));
+}
+
+/** Returns `undefined` if no child is left to carry the annotation. */
+export function dataPathLine({ workload }: Mount, path: string, rendering: Rendering): string | undefined {
+  const carrier = carrierFor(workload, rendering);
+  const steps = path.split("/").map((step) => replaceWords(step, rendering.instance, "{name}"));
+  return carrier && remedy("AllowDataPath", carrier, JSON.stringify(steps.join("/")));
+}
+
+/** The quoted selector of the child that carries a consent about this workload. */
+function carrierFor(workload: KubernetesObject, rendering: Rendering): string | undefined {
+  const { wanted } = rendering;
   const carrier =
     wanted.find((each) => keyOf(each) === keyOf(workload)) ??
     wanted.find(({ kind }) => kind === workload.kind) ??
     wanted[0];
-  const pattern = patternOf(isFromTemplate ? claim.name.replace(/\d+$/, "*") : claim.name, instance);
-  return carrier && remedy("AllowUnmount", JSON.stringify(selectorOf(carrier, rendering)), JSON.stringify(pattern));
+  return carrier && JSON.stringify(selectorOf(carrier, rendering));
 }
 
 /** Returns `undefined` unless the new volume can be given the claims of the lost one. */
