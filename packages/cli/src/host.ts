@@ -23,6 +23,8 @@ export interface CliHost {
   readonly canAsk?: boolean | undefined;
   /** Whether stdout shows colours. @default false */
   readonly hasColors?: boolean | undefined;
+  /** The warnings so far. Present only under `--strict`. */
+  readonly printedWarnings?: readonly string[] | undefined;
   /** Everything on standard input. */
   readInput?(): Promise<string>;
   /** Shows a question and resolves to the line that is typed. */

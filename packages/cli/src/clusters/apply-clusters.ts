@@ -10,6 +10,7 @@ import type { CliHost } from "../host.ts";
 import type { KindSection } from "../kinds/subjects.ts";
 import { type ApplyFlags, applyInput } from "../launch/apply-input.ts";
 import { targetOf } from "../launch/make-plan.ts";
+import { strictError } from "../launch/strict.ts";
 import { formatData } from "../output/data.ts";
 import { confirmed } from "../plan/confirm.ts";
 import { usage } from "../usage.ts";
@@ -96,6 +97,11 @@ async function release(
   }
   if (refused.length > 0) {
     list.host.stderr.write(`error: no cluster was changed, because the plan is refused in ${refused.join(", ")}\n`);
+    return exitCodes.failure;
+  }
+  const refusal = strictError(clusters, host);
+  if (refusal !== "") {
+    list.host.stderr.write(refusal);
     return exitCodes.failure;
   }
   const isSure = flags.yes === true || clusters.every(({ plan }) => isEmptyPlan(plan));

@@ -7,6 +7,7 @@ import type { PlanFlags } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { makePlan, type PlanCommandFlags, privacyWarning, targetOf, toPlanOptions } from "../launch/make-plan.ts";
 import { quiet } from "../launch/read-twice.ts";
+import { strictError } from "../launch/strict.ts";
 import { ClusterList, type Connected, type Outcome, valuesOf } from "./cluster-list.ts";
 import { costsOf } from "./costs.ts";
 import { type ClusterPlan, printPlans } from "./format-plans.ts";
@@ -52,7 +53,9 @@ export async function planClusters(
 ): Promise<{ readonly isBlocked: boolean; readonly isEmpty: boolean }> {
   await using list = new ClusterList(paths, flags, host);
   const outcomes = await planEverywhere(list);
-  const [plans, isRefused] = [valuesOf(outcomes), refusedAmong(outcomes).length > 0];
+  const [plans, isBlocked] = [valuesOf(outcomes), refusedAmong(outcomes).length > 0];
+  const refusal = isBlocked ? "" : strictError(plans, host);
+  const isRefused = isBlocked || refusal !== "";
   if (flags.out !== undefined && isRefused) list.host.stderr.write("error: a blocked plan is not saved\n");
   else if (flags.out !== undefined) {
     const parts = plans.map(({ name, plan, input, section, cluster }) => ({
@@ -66,5 +69,6 @@ export async function planClusters(
     each.value ? { ...each, value: { ...each.value, plan: withRandomNotes(each.value.plan, each.value.input) } } : each,
   );
   host.stdout.write(printPlans(shown, flags.output, { isComplete, hasColors: host.hasColors, now: host.server.now() }));
+  if (refusal !== "") list.host.stderr.write(refusal);
   return { isBlocked: isRefused, isEmpty: plans.every(({ plan }) => isEmptyPlan(plan)) };
 }

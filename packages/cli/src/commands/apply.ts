@@ -11,11 +11,13 @@ import type { CliHost } from "../host.ts";
 import { type ApplyFlags, applyInput } from "../launch/apply-input.ts";
 import { addRunFlags } from "../launch/launch.ts";
 import { readerOf, targetOf } from "../launch/make-plan.ts";
+import { strictFlag, strictHost } from "../launch/strict.ts";
 import { plan } from "./plan.ts";
 
 export const applyCommand: CliCommand = {
   register(program, host, run) {
     addRunFlags(addPlanFlags(program.command("apply")))
+      .option(...strictFlag)
       .option("--dry-run", "show the plan and change nothing, like slipway plan")
       .addOption(
         new Option("--plan <file>", "apply only if it does what this file from plan --out says").conflicts("dryRun"),
@@ -30,7 +32,9 @@ export const applyCommand: CliCommand = {
         "after",
         "\nExamples:\n  slipway apply web-app.ts\n  slipway apply main.ts\n  slipway apply manifests/ -n shop\n  slipway apply kinds --env staging,production\n  helm template shop ./chart | slipway apply - --set shop\n",
       )
-      .action((input: string[], flags: ApplyFlags) => run(() => apply(input, flags, host)));
+      .action((input: string[], flags: ApplyFlags) =>
+        run(() => apply(input, flags, flags.strict ? strictHost(host) : host)),
+      );
   },
 };
 

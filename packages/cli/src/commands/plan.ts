@@ -16,6 +16,7 @@ import {
   toPlanOptions,
 } from "../launch/make-plan.ts";
 import { readTwice } from "../launch/read-twice.ts";
+import { strictError, strictFlag, strictHost } from "../launch/strict.ts";
 import { formatError } from "../output/error.ts";
 import { formatMarkdown } from "../plan/format-markdown.ts";
 import { printPlan } from "../plan/format-plan.ts";
@@ -26,8 +27,11 @@ export const planCommand: CliCommand = {
       .description("Show what apply would do, without changing anything.")
       .addOption(outputOption("markdown"))
       .option("--out <file>", "save the plan for apply --plan; the file holds no values")
+      .option(...strictFlag)
       .option("--exit-code", "exit like diff: 1 if something would change, 3 on errors")
-      .action((input: string[], flags: PlanCommandFlags) => run(() => plan(input, flags, host, false)));
+      .action((input: string[], flags: PlanCommandFlags) =>
+        run(() => plan(input, flags, flags.strict ? strictHost(host) : host, false)),
+      );
   },
 };
 
@@ -63,7 +67,10 @@ async function planOne(
   const { compiled, input } =
     flags.out === undefined ? { compiled: await read(host), input: [] } : await readTwice(read, host);
   const options = { ...toPlanOptions(flags), estimates: flags.estimates };
-  const { plan: found, section, isBlocked } = await makePlan(compiled, cluster, options, flags, host);
+  const planned = await makePlan(compiled, cluster, options, flags, host);
+  const { plan: found, section } = planned;
+  const refusal = planned.isBlocked ? "" : strictError([planned], host);
+  const isBlocked = planned.isBlocked || refusal !== "";
   if (flags.out !== undefined && isBlocked) host.stderr.write("error: a blocked plan is not saved\n");
   else if (flags.out !== undefined) {
     const { mustStayPrivate } = await savePlan(
@@ -83,5 +90,6 @@ async function planOne(
     section,
   };
   host.stdout.write(flags.output === "markdown" ? formatMarkdown(shown, style) : printPlan(shown, flags.output, style));
+  if (refusal !== "") host.stderr.write(refusal);
   return { isBlocked, isEmpty: isEmptyPlan(found) };
 }

@@ -13,7 +13,7 @@ import { undoFailure } from "./roll-back.ts";
 export type ApplyFlags = PlanFlags &
   RunFlags &
   HistoryFlags &
-  EnvironmentList & { readonly dryRun?: boolean; readonly plan?: string };
+  EnvironmentList & { readonly dryRun?: boolean; readonly plan?: string; readonly strict?: boolean };
 
 interface Application extends Pick<Launch, "cluster" | "review" | "turn" | "host"> {
   /** What the objects were read from. */

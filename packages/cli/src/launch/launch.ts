@@ -14,6 +14,7 @@ import { formatData } from "../output/data.ts";
 import { confirmed } from "../plan/confirm.ts";
 import { planToJson, printPlan } from "../plan/format-plan.ts";
 import { formatSummary, Progress } from "./progress.ts";
+import { strictError } from "./strict.ts";
 
 /** Flags that control a run's output and waiting. */
 export interface RunFlags {
@@ -75,6 +76,8 @@ export async function launch(
 ): Promise<ExitCode> {
   let progress = new Progress(host, 0);
   let exitCode: ExitCode = exitCodes.interrupted;
+  // What an earlier cluster has printed during its run says nothing about this plan.
+  const earlierWarnings = turn === undefined ? 0 : host.printedWarnings?.length;
   const kinds = await previewKinds(compiled, cluster.client, host);
   let isConfirmed = false;
   const events = deployAfter(recorder?.begin.bind(recorder), compiled, cluster.client, {
@@ -116,9 +119,13 @@ export async function launch(
       else if (dataFormat === undefined) host.stdout.write(printPlan(plan, flags.output, style));
       else planned = planToJson(plan, cluster.destination, style.section);
       progress = new Progress(host, changesOf(plan).filter(({ action }) => action !== "unchanged").length);
+      const printedWarnings = options.isRollback ? undefined : host.printedWarnings?.slice(earlierWarnings);
+      const refusal = kinds?.isBlocked
+        ? "error: nothing was changed because the kind is refused, or would fail for some instances\n"
+        : strictError([{ plan, section: style.section }], { ...host, printedWarnings });
       if (isBlockedPlan(plan)) host.stderr.write("error: nothing was changed because some objects are blocked\n");
-      else if (kinds?.isBlocked === true) {
-        host.stderr.write("error: nothing was changed because the kind is refused, or would fail for some instances\n");
+      else if (refusal !== "") {
+        host.stderr.write(refusal);
         if (dataFormat !== undefined) host.stdout.write(formatData(planned, dataFormat));
         return exitCodes.failure;
       }

@@ -63,6 +63,7 @@ export interface PlanCommandFlags extends PlanFlags, EnvironmentList {
   readonly output: OutputFormat | "markdown";
   readonly exitCode?: boolean;
   readonly out?: string;
+  readonly strict?: boolean;
   /** Set by `diff`, which a reader of the cluster can run too. */
   readonly estimates?: boolean;
 }

@@ -49,5 +49,9 @@ async function proposePlan(compiled: readonly Compiled[], run: Run): Promise<Run
     run.finish();
     return undefined;
   }
-  return isEmptyPlan(plan) || confirm === undefined || (await run.ask(() => confirm(shown))) ? plan : undefined;
+  if (confirm === undefined) return plan;
+  // An empty plan needs no consent. It may still write the record, so the caller has to see it first, and can end the run.
+  const isEmpty = isEmptyPlan(plan);
+  const isAccepted = await run.ask(async () => isEmpty || confirm(shown));
+  return isAccepted || (isEmpty && run.context.isStopping()) ? plan : undefined;
 }

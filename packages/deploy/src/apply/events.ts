@@ -52,7 +52,7 @@ export interface Summary {
 export class EventQueue<Event> {
   readonly #events: Event[] = [];
   #wake: () => void = () => {};
-  #onSeen: () => void = () => {};
+  #onSeen: (goesOn: boolean) => void = () => {};
   #isOver = false;
 
   push(event: Event): void {
@@ -60,8 +60,8 @@ export class EventQueue<Event> {
     this.#wake();
   }
 
-  /** Resolves once the consumer has processed all events so far and asks for the next. */
-  seen(): Promise<void> {
+  /** Resolves once the consumer has processed all events so far and asks for the next, or to `false` if it leaves. */
+  seen(): Promise<boolean> {
     return new Promise((resolve) => {
       this.#onSeen = resolve;
       this.#wake();
@@ -78,14 +78,14 @@ export class EventQueue<Event> {
       for (;;) {
         yield* this.#events.splice(0);
         if (this.#events.length > 0) continue;
-        this.#onSeen();
+        this.#onSeen(true);
         if (this.#isOver) return;
         await new Promise<void>((resolve) => {
           this.#wake = resolve;
         });
       }
     } finally {
-      this.#onSeen(); // the consumer may have left the loop
+      this.#onSeen(false); // the consumer may have left the loop
     }
   }
 }

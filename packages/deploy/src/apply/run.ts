@@ -77,9 +77,9 @@ export class Run {
   /** Asks once the caller has seen all events. The time that it takes to answer does not count towards the timeout. */
   async ask(question: () => Promise<boolean>): Promise<boolean> {
     const before = this.elapsedMs;
-    await this.#events.seen();
+    const goesOn = await this.#events.seen();
     this.context.signal?.throwIfAborted();
-    const answer = !this.context.isStopping() && (await question());
+    const answer = goesOn && !this.context.isStopping() && (await question());
     this.#startMs += this.elapsedMs - before;
     return answer;
   }
