@@ -12,5 +12,6 @@ export { hook } from "./author/hook.ts";
 export { kubernetesType } from "./author/kubernetes-type.ts";
 export { unique } from "./author/unique.ts";
 export { annotate, keepClaim } from "./author/upgrade.ts";
+export { verify } from "./author/verify.ts";
 export { need, readyWhen } from "./author/waiting.ts";
 export type { KindDefinition } from "./definition/kind-definition.ts";

@@ -11,8 +11,12 @@ export type KindName = (typeof kindNames)[number];
 /** What a revision does. */
 export interface Code {
   readonly release: number;
-  /** `crashes` its own pods. A Store that `misleads` stays ready, but its Shop crashes. One that `whispers` does that by its status alone. */
-  readonly flaw?: "crashes" | "misleads" | "whispers" | "throws";
+  /** `crashes` its own pods. A Store that `misleads` stays ready, but its Shop crashes. One that `whispers` does that by its status alone. One that `errs` stays ready and fails the verifications of its tree, and one that `hangs` lets them never end. */
+  readonly flaw?: "crashes" | "misleads" | "whispers" | "throws" | "errs" | "hangs";
+  /** The image of its verification, if it has one. */
+  readonly verifier?: string;
+  /** Whether instances with `spec.note` get a variable with which they crash. */
+  readonly breaksNoted?: boolean;
   /** A Shop crashes unless it knows the protocol of its Stores. */
   readonly protocol?: number;
   /** Whether a Shop nests one more Store than its spec asks for. */
@@ -56,7 +60,15 @@ export function definitionOf(kind: KindName, code: Code, rollout: object): Live 
 export const renderer: Renderer = {
   specSchema: async () => open,
   async render(_revision, { config }, { name, namespace, spec, observed }) {
-    const { kind, release, flaw, protocol = 0, addsStore } = config as unknown as Code & { kind: KindName };
+    const {
+      kind,
+      release,
+      flaw,
+      protocol = 0,
+      addsStore,
+      verifier,
+      breaksNoted,
+    } = config as unknown as Code & { kind: KindName };
     if (flaw === "throws") return { outcome: "failed", message: "no" };
     const child = (value: JsonObject, ...dependsOn: object[]) =>
       ({ value: createValue(value), instance: name, component: `${value.kind}`, transformer: "", dependsOn }) as never;
@@ -88,17 +100,29 @@ export const renderer: Renderer = {
     const isMisled = addresses.some((address) => address === "wrong" || Number(address) > protocol);
     const image =
       flaw === "crashes" || spec.isBroken || isMisled ? brokenImage : `app:${flaw === "whispers" ? 0 : release}`;
+    const answer = spec.errs ? "errs" : flaw === "errs" || flaw === "hangs" ? flaw : undefined;
+    const env = breaksNoted && spec.note ? [{ name: "CRASH", value: "1" }] : undefined;
     const labels = { app: name };
     const template = {
       metadata: { labels },
-      spec: { containers: [{ name: "main", image, args: [`${spec.note ?? ""}`] }] },
+      spec: {
+        containers: [
+          {
+            name: "main",
+            image,
+            args: [`${spec.note ?? ""}`],
+            ...(answer && { command: [answer] }),
+            ...(env && { env }),
+          },
+        ],
+      },
     };
     const metadata = { name: `${name}.${kind.toLowerCase()}` };
     const server = child({
       apiVersion: "apps/v1",
       kind: "Deployment",
       metadata,
-      spec: { selector: { matchLabels: labels }, template },
+      spec: { selector: { matchLabels: labels }, template, ...(spec.isIdle === true && { replicas: 0 }) },
     });
     const job = { restartPolicy: "Never", containers: [{ name: "main", image: "restore" }] };
     const action = child({
@@ -107,9 +131,16 @@ export const renderer: Renderer = {
       metadata: { name: `${name}-restore`, annotations: { "slipway/action": "restore" } },
       spec: { template: { spec: job } },
     });
+    const verification = child({
+      apiVersion: "batch/v1",
+      kind: "Job",
+      metadata: { name: `${name}-verify`, annotations: { "slipway/action": "verify.request" } },
+      spec: { template: { spec: { ...job, containers: [{ name: "main", image: verifier ?? "" }] } } },
+    });
     return {
       ...result,
       children: [
+        ...(verifier ? [verification] : []),
         ...(spec.hasAction ? [action] : []),
         ...stores,
         ...(kind === "Shop" ? [nested("Front", { name }, ...stores)] : []),

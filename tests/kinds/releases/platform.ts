@@ -36,6 +36,8 @@ export class Platform implements AsyncDisposable {
   readonly time = new Time();
   readonly trace: string[] = [];
   readonly moves: Move[] = [];
+  /** For each Job of a verification, its tree and the releases that the tree ran: `lab/a 100`. */
+  readonly verified: string[] = [];
   readonly listeners: ((move: Move | undefined) => void)[] = [];
   cluster!: TestCluster;
   controller!: FaultyController;
@@ -90,6 +92,11 @@ export class Platform implements AsyncDisposable {
     const { kind, status, spec, metadata } = after;
     if (kind === "Deployment" && status?.observedGeneration !== metadata.generation)
       setTimeout(() => this.#report(after), startMs);
+    if (kind === "Job" && before === undefined && metadata.name?.endsWith("-verify")) {
+      this.verified.push(`${treeOf(after)} ${this.releases(treeOf(after))}`);
+      this.log(`VERIFY ${this.verified.at(-1)}`);
+      setTimeout(() => this.#verify(after), startMs);
+    }
     if (
       kind === "KindDefinition" &&
       status?.observedGeneration === metadata.generation &&
@@ -119,23 +126,45 @@ export class Platform implements AsyncDisposable {
   #report(deployment: Live): void {
     const { generation } = deployment.metadata;
     if (this.find("Deployment", keyOf(deployment.metadata))?.metadata.generation !== generation) return;
-    const ready = isCrashing(deployment) ? 0 : 1;
+    const { replicas } = deployment.spec;
+    const ready = replicas > 0 && isCrashing(deployment) ? 0 : 1;
     const conditions = [
       { type: "Available", status: ready ? "True" : "False" },
       { type: "Progressing", status: "True", reason: ready ? "NewReplicaSetAvailable" : "ReplicaSetUpdated" },
     ];
     const value = {
       observedGeneration: generation,
-      replicas: 1,
-      updatedReplicas: 1,
-      readyReplicas: ready,
-      availableReplicas: ready,
+      replicas,
+      updatedReplicas: replicas,
+      readyReplicas: ready * replicas,
+      availableReplicas: ready * replicas,
       conditions,
     };
     const operations = [{ op: "add", path: "/status", value }] as never;
     this.cluster.client
       .patch({ ...refOf(deployment), subresource: "status" }, operations, { fieldManager: "workloads" })
       .catch(() => {});
+  }
+
+  /** The trees that answer wrongly for a reason outside the cluster. */
+  readonly erring = new Set<string>();
+
+  #verify(job: Live): void {
+    if (this.find("Job", keyOf(job.metadata))?.metadata.uid !== job.metadata.uid) return;
+    const answers = this.all("Deployment")
+      .filter((each) => treeOf(each) === treeOf(job))
+      .flatMap(({ spec }) => spec.template.spec.containers[0].command ?? []);
+    if (!answers.includes("hangs"))
+      this.#endJob(job, answers.length === 0 && !isCrashing(job) && !this.erring.has(treeOf(job))).catch(() => {});
+  }
+
+  #endJob(job: Live, hasPassed: boolean): Promise<unknown> {
+    const now = formatTime(new Date(Date.now()));
+    const types = hasPassed ? ["SuccessCriteriaMet", "Complete"] : ["FailureTarget", "Failed"];
+    const counts = hasPassed ? { succeeded: 1, completionTime: now } : { failed: 1 };
+    const value = { ...counts, startTime: now, conditions: types.map((type) => ({ type, status: "True" })) };
+    const ref = { ...refOf(job), subresource: "status" };
+    return this.cluster.client.patch(ref, [{ op: "add", path: "/status", value }], { fieldManager: "workloads" });
   }
 
   async #apply(kind: KindName, code: Code, rollout = this.#settings.get(kind) ?? {}): Promise<void> {
@@ -189,14 +218,8 @@ export class Platform implements AsyncDisposable {
   }
 
   async finishAction(key: string): Promise<void> {
-    const now = formatTime(new Date(Date.now()));
-    const conditions = ["SuccessCriteriaMet", "Complete"].map((type) => ({ type, status: "True" }));
-    const value = { succeeded: 1, startTime: now, completionTime: now, conditions };
-    const ref = { ...refOf(this.find("Job", `${key}-restore`) as Live), subresource: "status" };
     this.log(`ACTION ${key} ends`);
-    await this.time.during(
-      this.cluster.client.patch(ref, [{ op: "add", path: "/status", value }], { fieldManager: "workloads" }),
-    );
+    await this.time.during(this.#endJob(this.find("Job", `${key}-restore`) as Live, true));
   }
 
   /** The window lasts ten minutes. */
@@ -299,4 +322,5 @@ export class Platform implements AsyncDisposable {
   }
 }
 
-const isCrashing = ({ spec }: Live) => spec.template.spec.containers[0].image === brokenImage;
+const isCrashing = ({ spec }: Live) =>
+  spec.template.spec.containers.some(({ image, env }: Live) => image === brokenImage || env !== undefined);

@@ -26,3 +26,7 @@ export function formatSchedule(
   );
   return `\nRollout of ${printable(kind)}\n${[...lines, ...schedule.notes].map((line) => `  ${printable(line)}\n`).join("")}`;
 }
+
+export function formatProof(lines: readonly string[]): string {
+  return lines.length === 0 ? "" : `\nVerification\n${lines.map((line) => `  ${printable(line)}\n`).join("")}`;
+}

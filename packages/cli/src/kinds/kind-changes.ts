@@ -22,7 +22,7 @@ import { refOf } from "@slipway/objects/cluster";
 import type { CliHost } from "../host.ts";
 import { formatMissingPodRight } from "./format-pod-right.ts";
 import { afterInstances, formatWiderRights } from "./format-preview.ts";
-import { formatSchedule } from "./format-schedule.ts";
+import { formatProof, formatSchedule } from "./format-schedule.ts";
 import { readGains } from "./format-summary.ts";
 import { hideCode } from "./hide-code.ts";
 import { printingCounts, printingProgress, reportFailure } from "./progress.ts";
@@ -98,7 +98,7 @@ export async function previewKinds(
       preview: await previewKind(definition, client, renderer, { signal, onProgress, released, input, outer, lister }),
     });
   }
-  const { ordered, schedules, notes } = await previewRelease(previewed, lister, host.server.now(), signal);
+  const { ordered, schedules, notes, proof = [] } = await previewRelease(previewed, lister, host.server.now(), signal);
   const kinds = ordered.flatMap((definition) => {
     const schedule = schedules.get(definition);
     return previewed
@@ -106,7 +106,11 @@ export async function previewKinds(
       .map((each) => ({ ...each, preview: { ...each.preview, ...(schedule && { schedule }) } }));
   });
   const pending: JsonObject[] = [];
-  const data = kinds.map(({ definition, preview }) => ({ definition: definition.metadata.name, ...preview }));
+  const data = kinds.map(({ definition, preview }) => ({
+    definition: definition.metadata.name,
+    ...preview,
+    moving: preview.moving.map(({ effects: _, ...shown }) => shown),
+  }));
   return {
     isBlocked: kinds.some(
       ({ preview }) => preview.refusals.length > 0 || preview.moving.some(({ failure }) => failure?.isNew),
@@ -131,10 +135,15 @@ export async function previewKinds(
             formatSchedule(kind, preview, options),
             findRoleWithoutPodRight(definition, objects) ? formatMissingPodRight(kind, preview) : "",
             ...(index === kinds.length - 1 ? notes.map((note) => `\n${printable(note)}\n`) : []),
+            index === kinds.length - 1 ? formatProof(proof) : "",
           ],
         };
       }),
-      { kinds: data, ...(notes.length > 0 && { kindOrder: notes }) } as unknown as JsonObject, // previews are plain data
+      {
+        kinds: data,
+        ...(notes.length > 0 && { kindOrder: notes }),
+        ...(proof.length > 0 && { verification: proof }),
+      } as unknown as JsonObject, // previews are plain data
       hideCode,
     ),
     async follow(timeoutMs) {

@@ -1,15 +1,26 @@
-/** `slipway kinds run`. Beyond discovery, it only gets and patches the instance. */
+/** `slipway kinds run`. Beyond discovery, it needs only to get and patch the instance. */
 
 import { randomBytes } from "node:crypto";
 import { findTarget, parseTarget } from "@slipway/applications/explain";
+import { mapBounded, refOfChild } from "@slipway/deploy/engine";
 import { connect } from "@slipway/deploy/node";
-import { printable } from "@slipway/kinds/operations";
-import { formatReference, type KubernetesObject, numberAt } from "@slipway/objects";
+import { printable, readFailedVerifications, recordedChildren } from "@slipway/kinds/operations";
+import { builtInScope, formatReference, type KubeClient, type KubernetesObject, numberAt } from "@slipway/objects";
 import { pause, refOf } from "@slipway/objects/cluster";
-import { actionOperations, actionRunsOf, hasEnded, isInstance, offeredActionsOf } from "@slipway/objects/facts";
+import {
+  actionOperations,
+  actionRunsOf,
+  hasEnded,
+  hasStatusCode,
+  isInstance,
+  isVerification,
+  offeredActionsOf,
+} from "@slipway/objects/facts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { type ConnectionFlags, connectOptions, contextNamespace } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
+import { formatTerminations } from "../output/terminations.ts";
+import { terminationsOfAction } from "./terminations.ts";
 
 export interface RunFlags extends ConnectionFlags {
   readonly namespace?: string;
@@ -18,6 +29,7 @@ export interface RunFlags extends ConnectionFlags {
 }
 
 const pollMs = 500;
+const concurrentRuns = 8;
 
 const stands = "The request stands, and slipway explain shows its result.";
 
@@ -25,7 +37,72 @@ export async function runAction(name: string, action: string, flags: RunFlags, h
   const [target, signal] = [parseTarget(name, flags.namespace), host.interrupted];
   const namespace = target.namespace || (await contextNamespace(flags, host));
   await using client = await connect(connectOptions(flags, host));
-  let instance = await findTarget({ ...target, namespace }, client, signal);
+  const instance = await findTarget({ ...target, namespace }, client, signal);
+  const isWholeTree = action === "verify" && !offeredActionsOf(instance).includes(action);
+  const all = isWholeTree ? await findVerifications(instance, client, signal) : [];
+  return await runAll(all.length > 0 ? all : [{ instance, action }], client, flags, host);
+}
+
+interface Run {
+  readonly instance: KubernetesObject;
+  readonly action: string;
+}
+
+type Patience = Pick<RunFlags, "wait" | "timeout">;
+
+/** Those of an instance, and of all that it nests. */
+async function findVerifications(
+  instance: KubernetesObject,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<readonly Run[]> {
+  const found = offeredActionsOf(instance)
+    .filter(isVerification)
+    .map((action) => ({ instance, action }));
+  for (const ref of recordedChildren(instance).map(refOfChild)) {
+    if (builtInScope(ref) !== undefined) continue;
+    const child = await client
+      .get(ref, { signal })
+      .catch((error: unknown) => (hasStatusCode(error, 403) ? undefined : Promise.reject(error)));
+    if (child !== undefined && isInstance(child)) found.push(...(await findVerifications(child, client, signal)));
+  }
+  return found;
+}
+
+/** After an undo: runs the verifications again that had failed. Only one that passed before its release has to pass now. */
+export async function verifyAgain(
+  kinds: readonly string[],
+  client: KubeClient,
+  flags: Patience,
+  host: CliHost,
+): Promise<ExitCode> {
+  const signal = host.interrupted;
+  const failed = (await Promise.all(kinds.map((kind) => readFailedVerifications(kind, client, signal)))).flat();
+  const distinct = new Map(failed.map((each) => [`${formatReference(each.instance)} ${each.name}`, each]));
+  const codes = await mapBounded(
+    [...distinct.values()],
+    concurrentRuns,
+    async ({ instance: ref, name: action, hadFailedBefore }) => {
+      const instance = await client.get(ref, { signal });
+      const code = instance && (await runOne({ instance, action }, client, flags, host));
+      return hadFailedBefore ? undefined : code;
+    },
+  );
+  return codes.includes(exitCodes.failure) ? exitCodes.failure : exitCodes.success;
+}
+
+async function runAll(runs: readonly Run[], client: KubeClient, flags: Patience, host: CliHost): Promise<ExitCode> {
+  const codes = await mapBounded(runs, concurrentRuns, (run) => runOne(run, client, flags, host));
+  return codes.includes(exitCodes.failure) ? exitCodes.failure : exitCodes.success;
+}
+
+async function runOne(
+  { instance, action }: Run,
+  client: KubeClient,
+  flags: Patience,
+  host: CliHost,
+): Promise<ExitCode> {
+  const signal = host.interrupted;
   const [ref, startMs] = [refOf(instance), performance.now()];
   const line = (fact: string): string => `${printable(`${formatReference(ref)}: ${fact}`)}\n`;
   const fail = (fact: string): ExitCode => {
@@ -66,7 +143,12 @@ export async function runAction(name: string, action: string, flags: RunFlags, h
     if (run === undefined) return fail(`somebody has removed the request for ${action}, so its result is unknown`);
     if (run.state === "Succeeded") return succeed(`${action} succeeded`);
     const fact = `${action} ${hasEnded(run) ? "" : "is "}${run.state.toLowerCase()}: ${run.message}`;
-    if (hasEnded(run)) return fail(fact);
+    if (hasEnded(run)) {
+      const lines = formatTerminations(await terminationsOfAction(live, action, client, signal));
+      fail(fact);
+      for (const each of lines) host.stderr.write(`${each}\n`);
+      return exitCodes.failure;
+    }
     if (isLate()) return fail(`timed out. ${stands} At present, ${fact}`);
     if (fact !== said) host.stderr.write(line(fact));
     said = fact;

@@ -1,11 +1,13 @@
 /** Reads why the containers of a kind's instances end. The controller cannot say that, because it stores no logs. */
+
 import type { Termination } from "@slipway/deploy";
 import { readingOnce } from "@slipway/deploy/engine";
 import { readTerminations } from "@slipway/deploy/internal";
 import { kindDefinitionKind } from "@slipway/kinds/definitions";
-import { type KindStatus, readKind } from "@slipway/kinds/operations";
-import { conditionOf, type KubeClient, textsAt } from "@slipway/objects";
+import { declaredHooksOf, type KindStatus, readFailedVerifications, readKind } from "@slipway/kinds/operations";
+import { conditionOf, type KubeClient, type KubernetesObject, textsAt } from "@slipway/objects";
 import { abortScope, pause } from "@slipway/objects/cluster";
+import { groupBy, isCompleteJob } from "@slipway/objects/facts";
 import type { CliHost } from "../host.ts";
 import { formatTerminations, oncePerCause } from "../output/terminations.ts";
 
@@ -40,6 +42,47 @@ async function terminationsOf(
   return (await readTerminations(instances.flat(), client, { reader, signal })).filter(oncePerCause());
 }
 
+/** Why the Jobs of an action have failed, as far as the user may read that. */
+export async function terminationsOfAction(
+  instance: KubernetesObject,
+  action: string,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<readonly Termination[]> {
+  const jobs = declaredHooksOf(instance)
+    .filter(({ kind, actions }) => kind === "Job" && actions.includes(action))
+    .map(({ kind, name, namespace = instance.metadata.namespace ?? "" }) =>
+      client.get({ group: "batch", version: "v1", kind, namespace, name }, { signal }).catch(() => undefined),
+    );
+  const failed = (await Promise.all(jobs)).flatMap((job) => (job === undefined || isCompleteJob(job) ? [] : job));
+  return readTerminations(failed, client, { signal });
+}
+
+/** The failed verifications of a kind's trees, as one group for each. Their instances are ready, and may be of other kinds. */
+async function readUnverified(
+  kind: string,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<ExplainedStatus["failures"]> {
+  const groups = groupBy(
+    await readFailedVerifications(kind, client, signal),
+    ({ instance, name }) => `${instance.kind} ${name}`,
+  );
+  const failures = Array.from(groups.values(), async (all) => {
+    const { instance: ref, name, message } = all.find(({ hadFailedBefore }) => !hadFailedBefore) ?? all[0];
+    const live = await client.get(ref, { signal });
+    return {
+      reason: "VerificationFailed",
+      isStalled: true,
+      message: `${name} of ${ref.kind}: ${message}`,
+      instances: all.map(({ instance }) => [instance.namespace, instance.name].filter(Boolean).join("/")),
+      next: `slipway kinds run ${ref.kind}/${ref.name} ${name}${ref.namespace && ` -n ${ref.namespace}`}`,
+      terminations: live === undefined ? [] : await terminationsOfAction(live, name, client, signal),
+    };
+  });
+  return Promise.all(failures);
+}
+
 export async function readExplainedKind(
   name: string,
   client: KubeClient,
@@ -52,7 +95,8 @@ export async function readExplainedKind(
       index < shownCauses ? await terminationsOf(status.name, group.instances, client, signal, reader) : [];
     return terminations.length === 0 ? group : { ...group, terminations };
   });
-  return { ...status, failures: await Promise.all(failures) };
+  const unverified = status.phase === "Stopped" ? await readUnverified(name, client, signal) : [];
+  return { ...status, failures: [...unverified, ...(await Promise.all(failures))] };
 }
 
 function print(terminations: readonly Termination[], { stderr }: CliHost): void {

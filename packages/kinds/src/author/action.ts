@@ -1,4 +1,5 @@
 import { ApiObject, type Chart } from "@slipway/core";
+import { markAction } from "./mark-action.ts";
 
 /**
  * Makes an object, usually a Job, a hook that runs when a tenant asks for it: `slipway kinds run site/shop backup`.
@@ -16,7 +17,5 @@ export function action(object: Chart["node"]["root"], name: string): void {
     const rule = "Use up to 40 lower-case letters, digits and inner hyphens, beginning with a letter.";
     throw new Error(`action cannot take the name ${JSON.stringify(name)}. ${rule}`);
   }
-  const { metadata } = ApiObject.of(object);
-  const earlier: string[] = metadata.toJson()?.annotations?.["slipway/action"]?.split(",") ?? [];
-  metadata.addAnnotation("slipway/action", [...new Set([...earlier, name])].join(","));
+  markAction(ApiObject.of(object), name);
 }

@@ -2,7 +2,7 @@
 import { type JsonObject, memberAt, objectsAt, textAt } from "@slipway/objects";
 
 /** The newest format. A controller runs this one and all before it. */
-export const latestFormat = 5;
+export const latestFormat = 6;
 
 /** The first format whose bundles may render hooks. */
 export const hooksFormat = 3;
@@ -48,13 +48,16 @@ export const format4Features: readonly Feature[] = [
 
 const format5Features: readonly Feature[] = [{ call: "secret with options" }];
 
-/** Format 5 has no field of its own, so the CRD shows it in the title of `spec.format`. */
+const format6Features: readonly Feature[] = [{ call: "verify" }];
+
+/** Formats 5 and 6 have no fields of their own, so the CRD shows them in the title of `spec.format`. */
 export const formatTitle: string = `Up to ${latestFormat}`;
 
 /** The oldest format that can hold a definition, so that older controllers run whatever they can. */
 export function formatFor(settings: JsonObject, calls: readonly string[]): number {
   const isUsed = (feature: Feature): boolean =>
     "call" in feature ? calls.includes(feature.call) : memberAt(settings, ...feature.field.split(".")) !== undefined;
+  if (format6Features.some(isUsed)) return 6;
   if (format5Features.some(isUsed)) return 5;
   if (format4Features.some(isUsed)) return 4;
   return format3Features.some(isUsed) ? 3 : format2Features.some(isUsed) ? 2 : 1;

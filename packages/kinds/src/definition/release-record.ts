@@ -36,6 +36,13 @@ export type ReleaseRecord = {
   /** Whether the release waits for nothing but a proof. */
   readonly awaitsProof?: boolean | undefined;
 
+  /** The hashes of the changes that a tree has tried and others have yet to get, and the ids of such verifications. */
+  readonly tried?: readonly string[] | undefined;
+  /** The verifications that have passed in some tree, before its move or afterwards: `DEFINITION NAME`. */
+  readonly verified?: readonly string[] | undefined;
+  /** Since when the next turn has waited for the verifications of its trees, in milliseconds since 1970. */
+  readonly dueMs?: number | undefined;
+
   readonly turn?: Turn | undefined;
   /** The trees that have got the revision because another release had broken them. */
   readonly mends?: readonly Mend[] | undefined;
@@ -57,6 +64,8 @@ export type Turn = {
   readonly target: readonly string[];
   /** The kinds of its last wave. */
   readonly moved: readonly string[];
+  /** Whether its trees have been ready and have seen the change. The writes of their verifications do not take that back. */
+  readonly isSettled?: boolean | undefined;
   /** When that wave began, in milliseconds since 1970. It is absent while the turn waits for something else than its trees. */
   readonly sinceMs?: number | undefined;
 };

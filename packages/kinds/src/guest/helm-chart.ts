@@ -1,6 +1,8 @@
 /** The class of an imported Helm chart, as a bundle has it. Helm runs outside the sandbox. */
+
 import { Chart, type HelmChartClass } from "@slipway/core";
 import { chartClass, parseChartUrl, plainValues, renderWithTexts } from "@slipway/core/internal";
+import type { JsonObject } from "@slipway/objects";
 import { callHost } from "./host.ts";
 import { currentRender } from "./render-state.ts";
 
@@ -9,8 +11,8 @@ const maxReleaseName = 53;
 export function defineHelmChart<Values>(archive: string): HelmChartClass<Values> {
   const { label } = parseChartUrl(archive);
   const digest = callHost("hashText", "sha256", archive, "hex");
-  return chartClass((scope, _, props) => {
-    const { name, releases } = currentRender("A Helm chart");
+  return chartClass((scope, id, props) => {
+    const { name, releases, charts } = currentRender("A Helm chart");
     const { releaseName = releaseNameOf(name), namespace = Chart.of(scope).namespace } = props;
     if (!namespace) throw new Error("a Helm chart in a cluster-scoped kind needs the option namespace.");
     const identity = [digest, namespace, releaseName].join();
@@ -18,11 +20,13 @@ export function defineHelmChart<Values>(archive: string): HelmChartClass<Values>
       throw new Error(`this chart has a release named "${releaseName}" already. Give each one its own releaseName.`);
     }
     releases.add(identity);
-    const objects = renderWithTexts(plainValues(props.values, refuseActiveText), (values) => {
-      const release = { releaseName, namespace, values: JSON.stringify(values) };
-      return callHost("chart", digest, release) ?? callHost("askChart", digest, release, archive, label);
-    });
-    return { releaseName, objects };
+    const render = (hasTests?: true): readonly JsonObject[] =>
+      renderWithTexts(plainValues(props.values, refuseActiveText), (values) => {
+        const release = { releaseName, namespace, values: JSON.stringify(values), hasTests };
+        return callHost("chart", digest, release) ?? callHost("askChart", digest, release, archive, label);
+      });
+    charts.set(`${scope.node.path}/${id}`, () => ({ releaseName, namespace, objects: render(true) }));
+    return { releaseName, objects: render() };
   });
 }
 

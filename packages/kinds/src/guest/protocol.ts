@@ -43,7 +43,7 @@ export interface HostCalls {
 type Texts<Name extends string> = Readonly<Record<Name, string>>;
 
 /** `values` is JSON. */
-export type ChartRelease = Texts<"releaseName" | "namespace" | "values">;
+export type ChartRelease = Texts<"releaseName" | "namespace" | "values"> & { readonly hasTests?: boolean | undefined };
 
 /** One thing that a render has asked for. `children` stands for all of them, where it is unknown which were observed. */
 export type Question =

@@ -1,4 +1,5 @@
 import type { ApiObject, Chart } from "@slipway/core";
+import type { JsonObject } from "@slipway/objects";
 import type { Amendments } from "./amend-children.ts";
 
 export type AnyConstruct = Chart["node"]["root"];
@@ -6,6 +7,8 @@ export type AnyConstruct = Chart["node"]["root"];
 /** What `need`, `readyWhen` and Helm charts have noted during one render. */
 export interface RenderState extends Amendments {
   readonly releases: Set<string>;
+  /** By the path of its construct, renders a Helm chart again with its tests. */
+  readonly charts: Map<string, () => { releaseName: string; namespace: string; objects: readonly JsonObject[] }>;
   /** Names the first value that was lacking. */
   needs?: string;
   readonly unique: { readonly child: ApiObject; readonly value: string }[];
@@ -16,7 +19,7 @@ let current: RenderState | undefined;
 
 /** Each render starts from a snapshot of the sandbox, so the state needs no end. */
 export function beginRender(name: string): RenderState {
-  current = { name, releases: new Set(), rules: [], unique: [], annotations: [], keptClaims: [] };
+  current = { name, releases: new Set(), charts: new Map(), rules: [], unique: [], annotations: [], keptClaims: [] };
   return current;
 }
 

@@ -1,6 +1,8 @@
 /** What a client does with the kinds of a cluster: adopt, follow, undo, resume and delete. It loads neither the controller nor the sandbox. */
 
 export { countInstances } from "../definition/names.ts";
+export { recordedChildren } from "../record/children.ts";
+export { declaredHooksOf } from "../record/declared-hooks.ts";
 export type { KindStatus } from "../rollout-model/kind-status.ts";
 export { stateOf } from "../rollout-model/reported-state.ts";
 export { actOnRollout } from "./act-on-rollout.ts";
@@ -17,6 +19,7 @@ export { asControllerAccount } from "./controller-account.ts";
 export { describeDataHolders, describeDeletedData } from "./data-holders.ts";
 export { isKindDefinition, printable } from "./definitions.ts";
 export { prepareKindDeletion } from "./delete-kinds.ts";
+export { readFailedVerifications } from "./failed-verifications.ts";
 export { findDefinition, findRelease } from "./find-definition.ts";
 export { prepareReturn } from "./follow-return.ts";
 export { followRollout } from "./follow-rollout.ts";

@@ -22,6 +22,7 @@ import {
   actionRunIn,
   actionsFormat,
   hasEnded,
+  isVerification,
   managedFieldsOf,
 } from "@slipway/objects/facts";
 import { hashOf } from "../definition/hash.ts";
@@ -73,7 +74,7 @@ export function actionRecordOf(instance: KubernetesObject): ActionRecord | undef
     .sort((a, b) => b.serial - a.serial);
   if (own !== undefined) return withRequests(own, instance, false);
   const former = recordIn(found[0] ?? {});
-  const runs = former.runs.filter((run) => !hasEnded(run)).map(skipped);
+  const runs = former.runs.filter((run) => !hasEnded(run) && !isOfRelease(run)).map(skipped);
   return withRequests(
     { ...former, runs },
     instance,
@@ -81,10 +82,18 @@ export function actionRecordOf(instance: KubernetesObject): ActionRecord | undef
   );
 }
 
+/** The action that others have to wait for. Nobody waits for a verification. */
 export function runningActionOf(instance: KubernetesObject): RecordedRun | undefined {
   if (instance.metadata.annotations?.[actionRecordAnnotation] === undefined && !hasReportedRuns(instance))
     return undefined;
-  return actionRecordOf(instance)?.runs.find(({ state }) => state === "Running");
+  return actionRecordOf(instance)?.runs.find(({ state, action }) => state === "Running" && !isVerification(action));
+}
+
+/** Begins the `request` of a run that a release has asked for. */
+export const releasePrefix = "release: ";
+
+export function isOfRelease({ action, request }: ActionRun): boolean {
+  return isVerification(action) && request.startsWith(releasePrefix);
 }
 
 function hasReportedRuns(instance: KubernetesObject): boolean {
@@ -161,11 +170,16 @@ function countFields(fields: JsonValue | undefined): number {
 }
 
 export function withRun(record: ActionRecord, run: RecordedRun): ActionRecord {
-  return {
-    ...record,
-    serial: record.serial + 1,
-    runs: recent(record.runs.map((each) => (each.id === run.id ? run : each))),
-  };
+  const isNew = record.runs.every(({ id }) => id !== run.id);
+  const runs = isNew ? [...record.runs, run] : record.runs.map((each) => (each.id === run.id ? run : each));
+  // The many runs of releases must not displace those that a tenant has asked for.
+  const isReplaced = (each: RecordedRun): boolean =>
+    each !== run && each.action === run.action && isOfRelease(each) && hasEnded(run);
+  return { ...record, serial: record.serial + 1, runs: recent(runs.filter((each) => !isReplaced(each))) };
+}
+
+export function withoutRun(record: ActionRecord, run: RecordedRun): ActionRecord {
+  return { ...record, serial: record.serial + 1, runs: record.runs.filter(({ id }) => id !== run.id) };
 }
 
 /** Keeps the open runs, the latest results, and the last result of each action. */

@@ -20,6 +20,7 @@ export type Finding = Circumstances &
     | About<"ChildDeletionStalled", "message">
     | Found<"InstallSkipped", "hooks" | "command">
     | Found<"UndoDeclined", "claims" | "command">
+    | Found<"VerificationFailed", "name" | "message">
     | Found<"NameUnusable", "message">
     | About<"ReplicasKept", "replicas" | "rendered" | "claims">
     | About<"Contested", "field" | "holder" | "times">

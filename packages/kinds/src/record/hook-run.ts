@@ -32,3 +32,10 @@ export const renamedAttempt = "renamed";
 export function isRenamed({ metadata }: KubernetesObject): boolean {
   return metadata.annotations?.[runAnnotation]?.includes(` ${renamedAttempt} `) === true;
 }
+
+/** The `attempt` of a verification's object. It may be of the next revision, so the runner of actions removes it, and pruning does not. */
+export const verifyingAttempt = "verification";
+
+export function isOfVerification({ metadata }: KubernetesObject): boolean {
+  return metadata.annotations?.[runAnnotation]?.includes(` ${verifyingAttempt} `) === true;
+}

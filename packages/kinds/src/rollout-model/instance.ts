@@ -7,11 +7,14 @@ import {
   textAt,
   textsAt,
 } from "@slipway/objects";
+import { isVerification } from "@slipway/objects/facts";
 import { formatKey, instanceLabel } from "../definition/names.ts";
 import { runningActionOf } from "../record/action-record.ts";
+import { declaredHooksOf } from "../record/declared-hooks.ts";
 import { regressionOf } from "../record/failing-conditions.ts";
 import { restoredRecordOf } from "../record/instance-record.ts";
 import { type RevisionChange, revisionChangeOf } from "../record/revision-change.ts";
+import { type Verification, verificationsOf } from "../record/verifications.ts";
 
 /** On an instance: the controller leaves it and its children alone. */
 export const pausedAnnotation = "slipway/paused";
@@ -58,6 +61,10 @@ export interface RolloutInstance {
   readonly isHeld?: boolean | undefined;
   /** While it runs one, the instance joins no wave. */
   readonly action?: RunningAction | undefined;
+  /** @default none */
+  readonly verifications?: readonly Verification[] | undefined;
+  /** For a plan: those that are no verifications, such as `Job/smoke`. @default none */
+  readonly postUpgradeHooks?: readonly string[] | undefined;
 }
 
 export type RunningAction = {
@@ -87,7 +94,7 @@ function asReported(instance: KubernetesObject): RolloutInstance {
     revisionChangeOf(instance),
     metadata.labels?.[instanceLabel],
   ];
-  const run = runningActionOf(instance);
+  const [run, verifications] = [runningActionOf(instance), verificationsOf(instance)];
   const message = textAt(trueCondition(instance, "Ready"), "message");
   return {
     key: formatKey(metadata),
@@ -104,6 +111,8 @@ function asReported(instance: KubernetesObject): RolloutInstance {
     unreadySinceMs: ready?.status === "False" ? Date.parse(textAt(ready, "lastTransitionTime")) : undefined,
     change,
     action: run && { name: run.action, kind: instance.kind, key: formatKey(metadata) },
+    verifications: verifications.length > 0 ? verifications : undefined,
+    postUpgradeHooks: postUpgradeHooksOf(instance),
     parentId,
     isRestoredChild:
       parentId !== undefined && (change ? change.tree?.isRestored === true : restoredRecordOf(instance) !== undefined),
@@ -114,6 +123,13 @@ function asReported(instance: KubernetesObject): RolloutInstance {
       isStalled: cause === stall,
     },
   };
+}
+
+function postUpgradeHooksOf(instance: KubernetesObject): readonly string[] | undefined {
+  const hooks = declaredHooksOf(instance).filter(
+    ({ events, actions }) => events.includes("post-upgrade") && !actions.some(isVerification),
+  );
+  return hooks.length === 0 ? undefined : hooks.map(({ kind, name }) => `${kind}/${name}`);
 }
 
 function dependenciesOf(instance: KubernetesObject): readonly string[] | undefined {

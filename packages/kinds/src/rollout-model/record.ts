@@ -58,9 +58,8 @@ export function recordOf(
 /** The time of a wave begins anew after a restore. Without it, the waves of other kinds do not change the record. */
 function withoutClock(rollout: RolloutStatus): RolloutStatus {
   const { release } = rollout;
-  return release?.turn
-    ? { ...rollout, release: { ...release, turn: { ...release.turn, moved: [], sinceMs: undefined } } }
-    : rollout;
+  const turn = release?.turn && { ...release.turn, moved: [], sinceMs: undefined, isSettled: undefined };
+  return release ? { ...rollout, release: { ...release, turn, dueMs: undefined } } : rollout;
 }
 
 function group(entries: readonly Entry[]): readonly RecordedInstances[] {

@@ -1,8 +1,10 @@
 /** What a member's last move has done, and whether that is why its tree is down. */
+
 import type { RevisionChange } from "../record/revision-change.ts";
-import { hasUnprovenChange } from "../rollout-model/blame.ts";
+import { hasUnprovenChange, isUnproven } from "../rollout-model/blame.ts";
 import { reachable } from "../rollout-model/links.ts";
 import { hasMoved, isDown, type Member, type Tree } from "./trees.ts";
+import { ranBefore, regressionsOf, type Verifier } from "./verifiers.ts";
 
 /** Only a tenant's edit of the root counts as an edit. A parent edits its children for many reasons, such as its own revision. */
 export function changeOf({ instance: { change }, ancestors }: Member): RevisionChange | undefined {
@@ -38,7 +40,7 @@ export function isRecovering(member: Member): boolean {
 }
 
 /** Whether a rollout answers for the member. That of a stable revision does so while others wait for their windows. */
-function isOnTrial(member: Member): boolean {
+export function isOnTrial(member: Member): boolean {
   const { kind, instance } = member;
   const change = changeOf(member);
   if (isRecovering(member) || hasUnprovenChange({ ...instance, change }, kind)) return true;
@@ -46,9 +48,22 @@ function isOnTrial(member: Member): boolean {
   return hasMoved(member) && Boolean(waves) && change?.state === "Changed" && change.rollout === restartedAt;
 }
 
-/** Whether a member's move has taken down one of its judges. */
+/** A verification of the member's tree that its move has made fail. */
+export function findRegression(member: Member): Verifier | undefined {
+  const { kind, instance, tree } = member;
+  const wasDown = instance.change?.state === "WasNotReady" || instance.change?.tree?.was === "Down";
+  return regressionsOf(tree).find((each) => {
+    if (each.after?.isEdited) return false;
+    // The result stands although the move has changed nothing else, or the tree was edited after the run.
+    if (ranBefore(each, member)) return isUnproven(instance.revision, kind) || isOnTrial(member);
+    return !wasDown && (isOnTrial(member) || (isUnproven(instance.revision, kind) && !tree.some(isOnTrial)));
+  });
+}
+
+/** Whether a member's move has taken down one of its judges, or has made a verification fail. */
 function hasDoneHarm(member: Member): boolean {
-  return member.leftOut === undefined && judgesOf(member).some(isDown) && isOnTrial(member);
+  if (member.leftOut !== undefined) return false;
+  return (judgesOf(member).some(isDown) && isOnTrial(member)) || findRegression(member) !== undefined;
 }
 
 /** Whether the latest revision of a member has done harm that nobody has excused. */
@@ -64,9 +79,10 @@ export function isExcused(tree: Tree): boolean {
 
 /** The member whose revision has broken a tree. If several may have, it is the one that has moved last. */
 export function findBreaker(tree: Tree): Member | undefined {
-  if (!tree.some(isDown) && !tree[0].ancestors.some(isDown)) return undefined;
+  const isHurt = tree.some(isDown) || regressionsOf(tree).length > 0;
+  if (!isHurt && !tree[0].ancestors.some(isDown)) return undefined;
   // An ancestor beyond the tree judges only its root. A root in turn feels what it nests in other namespaces.
-  const suspects = tree.some(isDown) ? reachable(tree[0], ({ children }) => children) : [tree[0]];
+  const suspects = isHurt ? reachable(tree[0], ({ children }) => children) : [tree[0]];
   const movedMs = ({ instance }: Member): number => Date.parse(instance.change?.tree?.movedAt ?? "") || 0;
   const isInWave = ({ kind, instance }: Member): number => Number(kind.record.wave?.includes(instance.key) === true);
   return suspects

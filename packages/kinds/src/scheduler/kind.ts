@@ -27,8 +27,20 @@ export interface KindFacts {
   readonly check?: { readonly rejection: string | undefined } | undefined;
   /** The instances whose children the revision is known to leave as they are. @default none */
   readonly unaffected?: ReadonlySet<string> | undefined;
+  /** By instance, as far as a check has told. @default none are known */
+  readonly effects?: ReadonlyMap<string, Effects | undefined> | undefined;
   /** Whether a check could tell what the revision changes in an instance, and none has. @default it could not */
   readonly isUnchecked?: ((key: string) => boolean) | undefined;
+}
+
+/** What the latest revision does to one instance. A change is a hash of a construct's id and a field's path. */
+export interface Effects {
+  readonly changes: readonly string[];
+  /** The changes to the templates of workloads that run no pod. */
+  readonly idle: readonly { readonly change: string; readonly workload: string }[];
+  readonly changesStatus: boolean;
+  /** Those that it will have, if the render was complete. */
+  readonly verifications?: readonly { readonly name: string; readonly isChanged: boolean }[] | undefined;
 }
 
 export interface Kind extends Omit<KindFacts, "stable">, RevisionHistory {

@@ -16,6 +16,7 @@ import {
 } from "./arrival.ts";
 import { isArriving, isUnderWay, type Kind, kindsOf, unlessEmpty } from "./kind.ts";
 import { Forest, isDown } from "./trees.ts";
+import { hasRegressed, verifiersOf } from "./verifiers.ts";
 
 /** In place of the revision at which a rollout was paused. */
 const inheritedPause = "inherited";
@@ -74,7 +75,8 @@ function findMended(all: readonly Kind[]): ReadonlyMap<Kind, readonly Kind[]> {
   const mended = new Map<Kind, readonly Kind[]>();
   const menders = all.filter(({ record, isWithdrawn }) => record.release.mends !== undefined && !isWithdrawn);
   for (const tree of menders.length === 0 ? [] : new Forest(all).trees) {
-    if (tree.some((each) => isDown(each) || each.leftOut !== undefined)) continue;
+    if (tree.some((each) => isDown(each) || each.leftOut !== undefined) || verifiersOf(tree).some(hasRegressed))
+      continue;
     const members = reachable(tree[0], ({ children }) => children);
     const runs = (kind: Kind): boolean =>
       !kind.isWithdrawn && members.some((each) => each.kind === kind && each.instance.revision === kind.latest);
@@ -135,7 +137,7 @@ function startedAgain(record: RevisionRecord): RevisionRecord {
     stage: undefined,
     passed: undefined,
     watched: undefined,
-    release: { ...record.release, turn: undefined },
+    release: { ...record.release, turn: undefined, tried: undefined, verified: undefined },
   };
 }
 

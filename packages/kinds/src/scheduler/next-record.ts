@@ -1,9 +1,11 @@
 /** What a kind has to remember once the step of its release is taken. */
+
 import { byCodeUnit } from "@slipway/objects";
 import type { RevisionRecord } from "../definition/definition-status.ts";
 import type { ReleaseRecord } from "../definition/release-record.ts";
 import { idOf } from "../rollout-model/calendar.ts";
 import { withoutProgress } from "../rollout-model/rollout.ts";
+import { triableIn, triedIn } from "./changes.ts";
 import { describeStop } from "./describe/stops.ts";
 import { isAffected, judgesOf } from "./fault.ts";
 import { findUndone } from "./halts.ts";
@@ -14,6 +16,7 @@ import type { Scheduled } from "./schedule.ts";
 import { findLost, isSkippedBy, lacksProof } from "./stages.ts";
 import type { Step } from "./step-types.ts";
 import { isDown, type Member } from "./trees.ts";
+import { verifiedIn } from "./verification.ts";
 
 /** The most instances that one list of a status names. */
 const maxListed = 200;
@@ -34,10 +37,23 @@ export function nextRecord(kind: Kind, scheduled: Scheduled): RevisionRecord {
     .filter(({ tree }) => tree.length > 1 && isSkippedBy(release.kinds, tree));
   return withRelease(isStopped(kind) ? kind.record : afterStep(kind, scheduled), {
     beside,
+    ...(step.stage !== undefined && proofsOf(scheduled)),
+    dueMs: step.do === "wait" && step.for === "verification" ? step.dueMs : undefined,
     undone: unlessEmpty(findUndone(kind, release).map(({ latest }) => latest)),
     awaitsProof: (step.do === "wait" && step.for === "proof") || undefined,
     ...(release.arrival === undefined && { skipped: isSkipping ? unlessEmpty(keysOf(kind, skipped)) : undefined }),
   });
+}
+
+/** What has passed stays so although its tree is deleted, and a new leader cannot tell what a move has changed. */
+function proofsOf({ release, standings }: Scheduled): Pick<ReleaseRecord, "tried" | "verified"> {
+  const ahead = new Set(standings.flatMap((each) => (each.is === "behind" ? triableIn(each) : [])));
+  const isKept = (id: string): boolean =>
+    ahead.has(id) || release.kinds.some(({ record }) => record.release.tried?.includes(id));
+  return {
+    tried: unlessEmpty([...triedIn(release, standings)].filter(isKept).slice(0, maxListed)),
+    verified: unlessEmpty([...verifiedIn(release, standings)].slice(0, maxListed)),
+  };
 }
 
 function atRest(kind: Kind, { fleet }: Release): RevisionRecord {
@@ -110,6 +126,12 @@ function afterWait(kind: Kind, step: Step & { do: "wait" }, scheduled: Scheduled
         ...inTurn(kind, scheduled, turn?.sinceMs ?? fleet.nowMs),
         readySince: new Date(step.sinceMs).toISOString(),
       };
+    case "verification": {
+      // The last turn stays, because the size of the next depends on it.
+      const sinceMs = step.dueMs === undefined ? turn?.sinceMs : undefined;
+      const record = { ...inTurn(kind, scheduled, sinceMs), readySince: kind.record.readySince };
+      return withRelease(record, { turn: turn && { ...turn, sinceMs, isSettled: true } });
+    }
     case "outage":
       return {
         ...inTurn(kind, scheduled, undefined),
@@ -139,6 +161,7 @@ function afterWait(kind: Kind, step: Step & { do: "wait" }, scheduled: Scheduled
     case "gathering":
     case "halt":
     case "return":
+    case "postponed":
     case "gates":
     case "settling":
     case "release":
@@ -151,7 +174,7 @@ function inTurn(kind: Kind, scheduled: Scheduled, sinceMs: number | undefined): 
   const { turn } = scheduled.release;
   return withRelease(
     { ...carriedOver(kind, scheduled), wave: waveOf(kind, turn) },
-    { turn: turn && { ...turn, sinceMs } },
+    { turn: turn && { ...turn, sinceMs, isSettled: undefined } },
   );
 }
 

@@ -3,9 +3,12 @@
  *
  *     definitions, instances, decisions, records, the time ──▶ target ──▶ standing ──▶ step ──▶ statuses
  *
- * `target.ts`, `standing.ts`, `step.ts`, `stages.ts` and `waves.ts` say who moves next, and why.
+ * `target.ts`, `standing.ts`, `step.ts`, `stages.ts` and `waves.ts` say who moves next, and why. `trial.ts` and
+ * `verification.ts` add the verifications.
  */
+
 import type { KindDefinition } from "../definition/kind-definition.ts";
+import type { VerificationRequest } from "../record/verifications.ts";
 import type { FindNamespace } from "../rollout-model/calendar.ts";
 import { nameOf } from "../rollout-model/links.ts";
 import { isStopped, type Kind, type KindFacts, kindsOf } from "./kind.ts";
@@ -14,7 +17,8 @@ import { type Leader, type Release, releasesOf } from "./release.ts";
 import { type Standing, standingOf } from "./standing.ts";
 import { nextStep } from "./step.ts";
 import type { Step } from "./step-types.ts";
-import { Forest, type Tree } from "./trees.ts";
+import { Forest, type Member, type Tree } from "./trees.ts";
+import { requestsOf } from "./verification.ts";
 
 export interface Cluster extends Leader {
   readonly findNamespace?: FindNamespace | undefined;
@@ -26,6 +30,7 @@ export interface Scheduled {
   readonly release: Release;
   readonly standings: readonly Standing[];
   readonly step: Step;
+  readonly requests: ReadonlyMap<Member, VerificationRequest>;
 }
 
 /**
@@ -52,6 +57,15 @@ export function schedule(linked: readonly KindFacts[], cluster: Cluster): readon
     const standings = release.trees.map((tree) => standingOf(tree, release));
     const step = nextStep(release, standings);
     if (step.do === "move") for (const { tree, kind } of step.members) taken.set(tree, kind);
-    return { release, standings, step };
+    if (step.do === "wait" && step.for === "verification")
+      for (const { tree } of step.trials) taken.set(tree, release.kinds[0] as Kind); // a release that waits has one
+    return { release, standings, step, requests: requestsOf(step, standings) };
   });
+}
+
+/** By instance. A release asks all members of its trees, whichever releases their kinds are in, and one that waits for the answer comes first. */
+export function requestsFor(kind: Kind, all: readonly Scheduled[]): ReadonlyMap<string, VerificationRequest> {
+  const isWaiting = ({ step }: Scheduled): number => Number(step.do === "wait" && step.for === "verification");
+  const asked = all.toSorted((a, b) => isWaiting(a) - isWaiting(b)).flatMap(({ requests }) => [...requests]);
+  return new Map(asked.flatMap(([member, request]) => (member.kind === kind ? [[member.instance.key, request]] : [])));
 }

@@ -9,14 +9,15 @@ import { waitSecondsOf } from "./settings.ts";
 import type { Behind, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
 import { hasMoved, type Member } from "./trees.ts";
-import { beginTurn } from "./waves.ts";
+import { awaitPostponed, verifyAndBegin, verifyMoved } from "./verification.ts";
 
 type Standings = readonly Standing[];
 
 export function takeStages(release: Release, all: Standings): Step {
   for (const stage of release.settings.stages.keys()) {
     const standings = all.filter((each) => each.stage === stage);
-    const step = moveStage(release, standings, all) ?? leaveStage(release, stage, standings);
+    const step =
+      awaitPostponed(release, standings) ?? moveStage(release, standings, all) ?? leaveStage(release, stage, standings);
     if (step !== undefined) return { ...step, stage };
   }
   const later = all.filter((each) => each.is === "behind");
@@ -29,19 +30,30 @@ function moveStage(release: Release, standings: Standings, all: Standings): Step
   const behind = standings.filter((each) => each.is === "behind");
   const due = behind.filter(({ gates }) => gates.length === 0);
   if (due.length === 0) return awaitGates(behind.filter(({ gates }) => gates[0]?.is === "approval"));
+  const check = checkDue(release, due);
+  if (check !== undefined) return check;
 
   const early = release.kinds.map((kind) => awaitEarlyCanary(kind, release, all)).find(Boolean);
   if (early !== undefined) {
     const stalled = due.filter(({ tree }) => tree.some(({ instance }) => instance.stall)); // the release may be what they lack
-    return stalled.length === 0 ? early : beginTurn(release, stalled, standings);
+    return stalled.length === 0 ? early : verifyAndBegin(release, stalled, standings, all);
   }
   // Nobody watches the turn of a tree that is not ready, so one that is about to be ready is awaited as the canary.
   // The only tree moves at once, because the release may be what it lacks.
   const isAlone = all.length === 1 && !release.kinds.some(({ record }) => record.waves);
   const unproved = isAlone ? [] : release.kinds.filter((kind) => lacksProof(kind, standings));
   const settled = due.filter((each) => !each.isSettling || !wouldTry(each, unproved));
-  if (settled.length > 0) return beginTurn(release, settled, standings);
+  if (settled.length > 0) return verifyAndBegin(release, settled, standings, all);
   return { do: "wait", for: "settling", trees: due, as: "canary" };
+}
+
+/** The changes and verifications of a tree decide on its turn, so a leader checks those that are new, edited or unknown to it. */
+function checkDue({ kinds }: Release, due: readonly Behind[]): Step | undefined {
+  const unknown = due.flatMap(({ target }) =>
+    target.lagging.filter(({ kind, instance }) => kind.isUnchecked?.(instance.key)),
+  );
+  const kind = kinds.find((each) => unknown.some((member) => member.kind === each));
+  return kind && { do: "check", kind, keys: keysOf(unknown.filter((each) => each.kind === kind)), mayReject: false };
 }
 
 /** A tree that may just have been starting when it got the revision is the canary, until another has proved that. */
@@ -77,13 +89,9 @@ function leaveStage(release: Release, stage: number, standings: Standings): Step
   );
 }
 
-/** The `waitSeconds` of a stage count only while it has its proofs. */
-function watch(
-  { settings, fleet }: Release,
-  stage: number,
-  standings: Standings,
-  kinds: readonly Kind[],
-): Step | undefined {
+/** The `waitSeconds` of a stage count only while it has its proofs. At their end, its trees run their verifications again. */
+function watch(release: Release, stage: number, standings: Standings, kinds: readonly Kind[]): Step | undefined {
+  const { settings, fleet } = release;
   if (settings.isHurried || !settings.hasStages) return undefined;
   const id = idOf(settings.stages[stage] ?? {});
   const lost = kinds.find((kind) => kind.record.watched?.stage === id && !hasProof(kind, standings));
@@ -99,7 +107,8 @@ function watch(
   );
   const sinceMs = Math.max(...times);
   const untilMs = Math.ceil(sinceMs / 1000 + seconds) * 1000;
-  return untilMs > fleet.nowMs ? { do: "wait", for: "watch", kinds: proved, sinceMs, untilMs } : undefined;
+  if (untilMs > fleet.nowMs) return { do: "wait", for: "watch", kinds: proved, sinceMs, untilMs };
+  return verifyMoved(release, standings, untilMs) ?? awaitPostponed(release, standings, untilMs);
 }
 
 /** A proof that has become ready outside a watched turn has to stay so too. One that another release is restarting may come back. */
@@ -204,7 +213,7 @@ function wouldTry({ members }: Behind, kinds: readonly Kind[]): boolean {
 }
 
 export function comesLater({ gates }: Behind): boolean {
-  return gates.some(({ is }) => is === "window" || is === "action");
+  return gates.some(({ is }) => is === "window" || is === "action" || is === "verification");
 }
 
 function awaitGates(trees: readonly Behind[]): Step | undefined {

@@ -1,12 +1,24 @@
 /** How a tree stands in a release. Waves, stops and proofs count only these standings. */
+
 import type { Turn } from "../definition/release-record.ts";
 import { isUnproven } from "../rollout-model/blame.ts";
-import { changeOf, findBreaker, isAffected, isExcused, isFailing, isSettling, judgesOf } from "./fault.ts";
+import {
+  changeOf,
+  findBreaker,
+  findRegression,
+  isAffected,
+  isExcused,
+  isFailing,
+  isSettling,
+  judgesOf,
+} from "./fault.ts";
 import { isUnderWay, type Kind } from "./kind.ts";
 import type { Release } from "./release.ts";
 import { stageOf } from "./settings.ts";
 import { type Gate, gatesOf, type Target, targetOf, targetWith } from "./target.ts";
 import { comesAfter, hasMoved, isDown, type Member, membersWhere, type Tree } from "./trees.ts";
+import { isPassed, type Trial, trialAfter, trialBefore } from "./trial.ts";
+import { regressionsOf, type Verifier } from "./verifiers.ts";
 
 interface Placed {
   readonly tree: Tree;
@@ -14,6 +26,8 @@ interface Placed {
   readonly members: readonly Member[];
   /** An index into the stages of the release. */
   readonly stage: number;
+  /** The verifications that the release owes it: before its turn if it is behind, and afterwards if it has the release. */
+  readonly trial?: Trial | undefined;
 }
 
 /** The tree has yet to take its turn. */
@@ -42,7 +56,7 @@ export interface Moving extends Placed {
   readonly lagging: readonly Member[];
 }
 
-/** The tree has the release, and is down. */
+/** The tree has the release, and is down or fails a verification. */
 export interface Failed extends Placed {
   readonly is: "failed";
   /** `edit` is a tenant's edit after the tree was ready with the release. `own` is any other cause, such as another release. */
@@ -50,13 +64,15 @@ export interface Failed extends Placed {
   /** The member that has moved, and the instance that is down. */
   readonly member: Member;
   readonly cause: Member;
+  /** Present if the cause is ready, and this verification of it has failed. */
+  readonly verifier?: Verifier | undefined;
 }
 
 export type Standing =
   | (Placed & { readonly is: "leftOut" })
   | Behind
   | Moving
-  /** The tree has the release, and is ready. It proves the kinds that have changed it. */
+  /** The tree has the release, and is ready. Once its verifications have passed, it proves the kinds that have changed it. */
   | (Placed & { readonly is: "updated"; readonly proves: readonly Kind[] })
   | Failed;
 
@@ -64,7 +80,11 @@ export function standingOf(tree: Tree, release: Release): Standing {
   const members = membersWhere(tree, ({ kind }) => release.kinds.includes(kind));
   const placed = { tree, members, stage: stageOf(members, release.settings) };
   if (members.every(({ leftOut }) => leftOut !== undefined)) return { is: "leftOut", ...placed };
-  return moving(placed, release) ?? behind(placed, release) ?? failed(placed, release) ?? updated(placed);
+  const underWay = moving(placed, release) ?? behind(placed, release);
+  if (underWay !== undefined) return underWay;
+  const trial = trialAfter(tree, members, release);
+  const moved = trial === undefined ? placed : { ...placed, trial };
+  return failed(moved, release) ?? updated(moved);
 }
 
 function moving(placed: Placed, release: Release): Moving | undefined {
@@ -123,7 +143,10 @@ function awaitTree({ tree, health, wave, watched, lagging }: Progress, release: 
   const isOneKind = new Set([...wave, ...lagging].map(({ kind }) => kind)).size === 1;
   if (lagging.length > 0 && !(health === "ready" && isOneKind)) return { awaited: [] };
   const judges = [...new Set(watched.flatMap(judgesOf))].filter(({ instance }) => instance.isActive);
-  const unseen = judges.length > 1 ? judges.filter((each) => release.fleet.hasSeen?.(each) === false) : [];
+  const unseen =
+    judges.length > 1 && !release.turn?.isSettled
+      ? judges.filter((each) => release.fleet.hasSeen?.(each) === false)
+      : [];
   const down = judges.filter(isDown);
   // A stall that may be older than the last move gets until the deadline.
   const isFresh = health !== "broken" && isOneKind && unseen.length === 0;
@@ -158,6 +181,11 @@ function behind(placed: Placed, release: Release): Behind | undefined {
   const breaker = findBreaker(tree)?.kind;
   const isOwn = breaker !== undefined && release.members.includes(breaker);
   const health = isOwn ? "broken" : breaker !== undefined || tree.some(isDown) ? "down" : "ready";
+  const trial = trialBefore(tree, target, release);
+  const gates = gatesOf(tree, target, release);
+  // As with a window, neither haste nor a stalled tree waits for a run that has had no result.
+  const mayWait = !release.settings.isHurried && tree.every(({ instance }) => instance.stall === undefined);
+  const verifier = mayWait ? trial?.verifiers.find(({ postponed }) => postponed) : undefined;
   return {
     is: "behind",
     tree,
@@ -167,31 +195,39 @@ function behind(placed: Placed, release: Release): Behind | undefined {
     health,
     brokenBy: isOwn ? undefined : breaker,
     isSettling: health !== "ready" && isSettling(tree, release.fleet.nowMs),
-    gates: gatesOf(tree, target, release),
+    trial,
+    gates: verifier === undefined ? gates : [...gates, { is: "verification", verifier }],
   };
 }
 
 function failed(placed: Placed, release: Release): Failed | undefined {
   const { tree, members } = placed;
   const down = tree.find(isDown) ?? (tree[0].ancestors.length > 0 ? members.flatMap(judgesOf).find(isDown) : undefined);
-  if (down === undefined) return undefined;
+  const [regression] = regressionsOf(tree);
+  const hurt = down ?? regression?.member;
+  if (hurt === undefined) return undefined;
   const blaming = (blame: Failed["blame"], member: Member): Failed => {
-    return { is: "failed", ...placed, blame, member, cause: judgesOf(member).find(isDown) ?? down };
+    const judge = judgesOf(member).find(isDown);
+    const verifier = judge === undefined ? (findRegression(member) ?? regression) : undefined;
+    // A tree has to recover before it is verified, unless it was down already.
+    const trial = judge !== undefined && blame !== "own" ? undefined : placed.trial;
+    return { is: "failed", ...placed, trial, blame, member, verifier, cause: judge ?? verifier?.member ?? hurt };
   };
-  if (isExcused(tree)) return blaming("excused", down);
+  if (isExcused(tree)) return blaming("excused", hurt);
   const breaker = findBreaker(tree);
-  if (breaker !== undefined && !release.members.includes(breaker.kind)) return blaming("own", down);
+  if (breaker !== undefined && !release.members.includes(breaker.kind)) return blaming("own", hurt);
   const failing = members.find(isFailing);
   if (failing !== undefined) return blaming("revision", failing);
   const edited = members.find(
-    (each) => hasMoved(each) && isEdited(each) && isAffected(each) && judgesOf(each).some(isDown),
+    (each) =>
+      hasMoved(each) && isEdited(each) && isAffected(each) && (regression !== undefined || judgesOf(each).some(isDown)),
   );
-  return edited === undefined ? blaming("own", down) : blaming("edit", edited);
+  return edited === undefined ? blaming("own", hurt) : blaming("edit", edited);
 }
 
 function updated(placed: Placed): Standing {
   const proves = placed.members.filter((each) => hasMoved(each) && isAffected(each)).map(({ kind }) => kind);
-  return { is: "updated", ...placed, proves };
+  return { is: "updated", ...placed, proves: isPassed(placed.trial) ? proves : [] };
 }
 
 function isEdited(member: Member): boolean {

@@ -1,10 +1,13 @@
 /** What the scheduler can decide for a release. */
+
 import type { Turn } from "../definition/release-record.ts";
 import type { ArrivalWait } from "./arrival.ts";
 import type { Halt } from "./halts.ts";
 import type { Kind } from "./kind.ts";
 import type { Behind, Failed, Moving, Standing } from "./standing.ts";
 import type { Member } from "./trees.ts";
+import type { Trial } from "./trial.ts";
+import type { Verifier } from "./verifiers.ts";
 
 export type Step = Action & {
   /** The index of the stage that the release has reached, or `Infinity` after the last. It is absent if the step was decided sooner. */
@@ -37,6 +40,10 @@ type Wait =
   /** The trees of the turn have to move and become ready, and then to stay so. */
   | { readonly for: "wave"; readonly trees: readonly Moving[] }
   | { readonly for: "minReady"; readonly sinceMs: number; readonly seconds: number }
+  /** These trees run their verifications. With `dueMs`, they are those of the next turn. */
+  | { readonly for: "verification"; readonly trials: readonly Trial[]; readonly dueMs?: number }
+  /** These trees have moved, and their verifications cannot run. */
+  | { readonly for: "postponed"; readonly trials: readonly Trial[] }
   /** Trees of earlier turns are down. */
   | { readonly for: "outage"; readonly trees: readonly Failed[] }
   /** A new leader has yet to look at the trees of earlier turns. */
@@ -59,5 +66,12 @@ export type Stop =
   | { readonly why: "stalled"; readonly trees: readonly Moving[] }
   | { readonly why: "late"; readonly trees: readonly Moving[]; readonly seconds: number }
   | { readonly why: "outage"; readonly trees: readonly Failed[] }
+  /** The verification has failed after the member had moved. */
+  | {
+      readonly why: "verification";
+      readonly member: Member;
+      readonly verifier: Verifier;
+      readonly trees: readonly Standing[];
+    }
   /** Those that were to prove the revision were deleted, paused or held. The stop ends with a proof. */
   | { readonly why: "lost"; readonly keys: readonly string[] };

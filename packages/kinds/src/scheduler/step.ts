@@ -1,5 +1,7 @@
 /** The next step of a release. The first rule of {@link nextStep} that has something to say decides. */
+
 import { byCodeUnit } from "@slipway/objects";
+import { triedIn } from "./changes.ts";
 import { isRecovering } from "./fault.ts";
 import { findHalt, findPause } from "./halts.ts";
 import { isStopped, isUnderWay, needsProof } from "./kind.ts";
@@ -9,6 +11,7 @@ import type { Behind, Failed, Moving, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
 import { mayHurry } from "./target.ts";
 import { hasMoved, isDown, lags, type Member } from "./trees.ts";
+import { stopAtFailure, verifyMoved } from "./verification.ts";
 import { beginTurn, continueTurn } from "./waves.ts";
 
 /** The time that an instance gets for a pass, on top of its own deadline. */
@@ -47,12 +50,14 @@ export function nextStep(release: Release, standings: readonly Standing[]): Step
   }
 
   const step =
+    stopAtFailure(release, standings) ??
     awaitOutage(release, standings, urgent) ??
     awaitMinReady(
       release,
       [...release.wave].flatMap(({ tree }) => tree),
       release.settings.minReadySeconds,
     ) ??
+    (halted && !isUrgentTurn ? undefined : verifyMoved(release, standings)) ??
     checkNewcomers(release, standings) ??
     hurry(release, standings, urgent) ??
     halted ??
@@ -143,7 +148,8 @@ function awaitMinReady(
 /** Trees of earlier turns that are down hold up the release, and stop it at the deadline. */
 function awaitOutage(release: Release, standings: readonly Standing[], urgent: readonly Behind[]): Step | undefined {
   const { nowMs, informedMs = 0 } = release.fleet;
-  const sinceOf = ({ cause }: Failed): number => Math.min(cause.instance.downSinceMs ?? nowMs, nowMs);
+  const sinceOf = ({ cause, verifier }: Failed): number =>
+    Math.min(verifier?.after?.endMs ?? cause.instance.downSinceMs ?? nowMs, nowMs);
   const failed = standings
     .filter((each) => each.is === "failed")
     .filter(({ cause }) => !urgent.some(({ tree }) => tree === cause.tree)) // the ancestor's fix is about to come
@@ -183,7 +189,7 @@ function hurry(release: Release, standings: readonly Standing[], urgent: readonl
     );
   const due = urgent.filter((each) => !mayRecover(each));
   return due.length > 0
-    ? beginTurn(release, due, standings)
+    ? beginTurn(release, due, standings, triedIn(release, standings))
     : { do: "wait", for: "settling", trees: urgent, as: "fix" };
 }
 

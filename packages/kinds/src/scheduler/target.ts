@@ -1,4 +1,5 @@
 /** Which revisions a release has for a tree, and what the tree has to wait for before it takes them. */
+
 import { isUnproven } from "../rollout-model/blame.ts";
 import type { RunningAction } from "../rollout-model/instance.ts";
 import { findBreaker } from "./fault.ts";
@@ -7,6 +8,7 @@ import { isPaused, isStopped, isUnderWay, type Kind } from "./kind.ts";
 import type { Release } from "./release.ts";
 import { type AwaitedApproval, approvalsAwaitedBy } from "./settings.ts";
 import { lags, type Member, membersWhere, type Tree } from "./trees.ts";
+import type { Verifier } from "./verifiers.ts";
 
 export interface Target {
   /** The kinds whose latest revisions the tree takes in one turn. */
@@ -72,9 +74,11 @@ export type Gate =
   /** The kind of an ancestor is paused, although it has no new revision. */
   | { readonly is: "pause"; readonly kind: Kind }
   /** The tree has to take another release first. */
-  | { readonly is: "release"; readonly kind: Kind };
+  | { readonly is: "release"; readonly kind: Kind }
+  /** A run before its turn has had no result, and is being repeated. */
+  | { readonly is: "verification"; readonly verifier: Verifier };
 
-/** The gates that are closed, in the order of {@link Gate}. */
+/** The gates that are closed, in the order of {@link Gate}. The standing adds that of a verification. */
 export function gatesOf(tree: Tree, { lagging }: Target, release: Release): readonly Gate[] {
   const gates: Gate[] = [];
   const approvals = release.settings.hasStages ? lagging.flatMap(approvalsAwaitedBy) : [];

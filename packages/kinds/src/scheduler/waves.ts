@@ -1,7 +1,9 @@
 /** Which of the trees that are due take the next turn, and which of their members move in its next wave. */
+
 import { byCodeUnit } from "@slipway/objects";
 import type { Turn } from "../definition/release-record.ts";
 import { maxWaveOf, nextWaveSize } from "../rollout-model/wave-size.ts";
+import { idleIn, triableIn } from "./changes.ts";
 import { isAffected } from "./fault.ts";
 import type { Kind } from "./kind.ts";
 import type { Release } from "./release.ts";
@@ -12,8 +14,9 @@ import { comesAfter, hasMoved, type Member } from "./trees.ts";
 const healths = ["broken", "ready", "down"] as const;
 
 /**
- * Broken trees go first, and those that are down for a reason of their own go last. So that a small turn proves much, trees in which
- * more kinds change come before the others, and nested instances before lone ones. The root's key decides the rest.
+ * Broken trees go first, and those that are down for a reason of their own go last. So that a small turn proves much, trees whose
+ * changed workloads run pods come before the others, then those in which more kinds change, nested instances before lone ones, and
+ * verified trees before those with only their readiness. The root's key decides the rest.
  */
 export function inOrder(due: readonly Behind[]): readonly Behind[] {
   const weightOf = ({ tree, target }: Behind): number =>
@@ -22,23 +25,34 @@ export function inOrder(due: readonly Behind[]): readonly Behind[] {
     .map((each) => ({
       each,
       health: healths.indexOf(each.health),
-      weight: weightOf(each),
+      isIdle: Number(idleIn(each).length > 0),
+      weight: 2 * weightOf(each) + Number(each.trial !== undefined),
       key: each.tree[0].instance.key,
     }))
-    .sort((a, b) => a.health - b.health || b.weight - a.weight || byCodeUnit(a.key, b.key))
+    .sort((a, b) => a.health - b.health || a.isIdle - b.isIdle || b.weight - a.weight || byCodeUnit(a.key, b.key))
     .map(({ each }) => each);
+}
+
+/** A cluster-scoped parent follows the trees that it nests. */
+export function innermost(due: readonly Behind[]): readonly Behind[] {
+  const parents = new Set(due.flatMap(({ tree }) => tree[0].ancestors.map((each) => each.tree)));
+  return due.filter(({ tree }) => !parents.has(tree));
 }
 
 /**
  * A turn has twice as many trees as have passed the last one, and no kind is tried in more trees than have proved it, plus one.
+ * A change that no tree has tried is in one of its trees at most, unless none can try it.
  *
  * @param due is not empty
  * @param peers the standings in their stage, or all standings if their targets are urgent
  */
-export function beginTurn(release: Release, due: readonly Behind[], peers: readonly Standing[]): Step {
-  // A cluster-scoped parent follows the trees that it nests.
-  const parents = new Set(due.flatMap(({ tree }) => tree[0].ancestors.map((each) => each.tree)));
-  const ordered = inOrder(due.filter(({ tree }) => !parents.has(tree)));
+export function beginTurn(
+  release: Release,
+  due: readonly Behind[],
+  peers: readonly Standing[],
+  tried: ReadonlySet<string>,
+): Step & { readonly begins: readonly Behind[] } {
+  const ordered = inOrder(innermost(due));
   const { health, target } = ordered[0] as Behind; // some tree is innermost
   const namesOf = (kinds: readonly Kind[]): readonly string[] => kinds.map(({ name }) => name);
 
@@ -53,12 +67,16 @@ export function beginTurn(release: Release, due: readonly Behind[], peers: reado
     ]),
   );
   const begins: Behind[] = [];
+  const trying = new Set<string>();
   for (const each of ordered) {
     if (begins.length === size || each.health !== health) break;
-    const tried = kindsAmong(each.target.lagging.filter((member) => isAtRisk(member, health)));
-    if (`${namesOf(each.target.kinds)}` !== `${namesOf(target.kinds)}` || tried.some((kind) => room.get(kind) === 0))
+    const risked = kindsAmong(each.target.lagging.filter((member) => isAtRisk(member, health)));
+    if (`${namesOf(each.target.kinds)}` !== `${namesOf(target.kinds)}` || risked.some((kind) => room.get(kind) === 0))
       continue;
-    for (const kind of tried) room.set(kind, (room.get(kind) ?? 1) - 1);
+    const untried = health === "down" ? [] : triableIn(each).filter((change) => !tried.has(change));
+    if ([...untried, ...idleIn(each).map(({ change }) => change)].some((change) => trying.has(change))) continue;
+    for (const change of untried) trying.add(change);
+    for (const kind of risked) room.set(kind, (room.get(kind) ?? 1) - 1);
     begins.push(each);
   }
   const number = (release.turn?.number ?? 0) + 1;
@@ -99,7 +117,7 @@ function move({ kinds, fleet }: Release, turn: Turn, lagging: readonly (readonly
   return {
     do: "move",
     members,
-    turn: { ...turn, moved: kindsAmong(members).map(({ name }) => name), sinceMs: fleet.nowMs },
+    turn: { ...turn, moved: kindsAmong(members).map(({ name }) => name), sinceMs: fleet.nowMs, isSettled: undefined },
   };
 }
 

@@ -79,6 +79,11 @@ export function actionRunsOf(instance: KubernetesObject): readonly ActionRun[] {
   return [...runs, ...untaken];
 }
 
+/** A verification is an action whose name has a dot, which `action` allows in no other. */
+export function isVerification(action: string): boolean {
+  return action.startsWith("verify.");
+}
+
 export function hasEnded({ state }: ActionRun): boolean {
   return state !== "Waiting" && state !== "Running";
 }

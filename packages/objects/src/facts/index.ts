@@ -12,6 +12,7 @@ export {
   actionsFormat,
   hasEnded,
   isOfAction,
+  isVerification,
   offeredActionsOf,
 } from "./actions.ts";
 export { configUsesOf, isPullSecretOf } from "./config-uses.ts";

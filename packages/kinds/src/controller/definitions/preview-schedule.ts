@@ -15,6 +15,7 @@ import { type Kind, type KindFacts, kindsOf } from "../../scheduler/kind.ts";
 import { type Scheduled, schedule } from "../../scheduler/schedule.ts";
 import { Forest } from "../../scheduler/trees.ts";
 import type { InstancePreview } from "../rollouts/preview.ts";
+import { describeProof } from "./preview-proof.ts";
 
 export interface Schedule {
   readonly stages: readonly PlannedStage[];
@@ -38,6 +39,8 @@ export interface ReleasePreview {
   readonly ordered: readonly KindDefinition[];
   /** A definition has none if its instances simply move in waves. */
   readonly schedules: ReadonlyMap<KindDefinition, Schedule>;
+  /** What will verify the release, and what it leaves untried. */
+  readonly proof?: readonly string[] | undefined;
   readonly notes: readonly string[];
 }
 
@@ -53,6 +56,13 @@ export async function previewRelease(
   const live = await readDefinitions(client, signal);
   const listed = await client.list(namespaces, { signal }).catch(unlessUnreadable);
   const byName = new Map(listed?.items.map(({ metadata }) => [metadata.name, metadata]));
+  const previews = new Map(
+    published.map(({ definition, preview }) => [
+      nameOf(definition),
+      new Map(preview.moving.map((each) => [each.instance, each])),
+    ]),
+  );
+  const proof: string[] = [];
   for (const linked of linkKinds(afterPublishing(live, definitions))) {
     const own = published.filter(({ definition }) => linked.includes(definition));
     if (own.every(({ preview }) => preview.moving.length === 0)) {
@@ -66,6 +76,8 @@ export async function previewRelease(
       kinds.push({ ...asPublished(each, present, preview), instances: await readInstances(present, client, signal) });
     }
     for (const scheduled of schedule(kinds, { nowMs: now.getTime(), findNamespace: (name) => byName.get(name) })) {
+      if (scheduled.release.kinds.some(({ name }) => previews.get(name)?.size))
+        proof.push(...describeProof(scheduled, ({ kind, instance }) => previews.get(kind.name)?.get(instance.key)));
       for (const kind of scheduled.release.kinds) {
         const { definition, preview } = own.find((each) => nameOf(each.definition) === kind.name) ?? {};
         const found = preview?.moving.length ? scheduleOf(kind, scheduled, listed !== undefined) : undefined;
@@ -83,7 +95,7 @@ export async function previewRelease(
     ordered.push(...order.ordered.filter((each) => definitions.includes(each)));
     notes.push(...order.notes);
   }
-  return { ordered, schedules, notes };
+  return { ordered, schedules, notes, proof: [...new Set(proof)] };
 }
 
 /** The kind as the controller would see it once all of the publication has arrived, without its instances. */
@@ -99,6 +111,7 @@ function asPublished(
     changes.length === 0 && (hooks ?? waits) === undefined;
   return {
     definition: { ...next, metadata, status: { ...statusOf(present), revision } } as KindDefinition, // the status is a copy
+    effects: new Map(preview?.moving.map(({ instance, effects }) => [instance, effects])),
     unaffected: new Set(preview?.moving.filter(isSpared).map(({ instance }) => instance)),
   };
 }

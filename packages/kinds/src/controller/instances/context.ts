@@ -3,7 +3,9 @@ import type { Reader } from "@slipway/deploy/engine";
 import type { KubeClient, KubernetesObject, ObjectKey } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
 import type { ReconcileOutcome } from "../../definition/outcome.ts";
+import type { Revision } from "../../definition/revision.ts";
 import { type ChildRecords, indexChildren, recordedChildren } from "../../record/children.ts";
+import type { VerificationRequest } from "../../record/verifications.ts";
 import type { WasFree } from "./cache/free-names.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
 import { type Asker, type Cause, causeOf } from "./cause/pass-cause.ts";
@@ -33,6 +35,14 @@ interface Occasion {
   readonly preview?: { readonly asker: Asker } | undefined;
   /** @default a new one */
   readonly writer?: InstanceWriter;
+  /** Absent until a new leader has read the instance's release. */
+  readonly verifying?: Verifying | undefined;
+}
+
+export interface Verifying {
+  readonly request: VerificationRequest | undefined;
+  /** It has the verifications that the instance's own revision lacks. */
+  readonly latest: Revision | undefined;
 }
 
 export interface UpcomingValues {

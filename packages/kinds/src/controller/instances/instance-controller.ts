@@ -5,6 +5,7 @@ import { storesFindings } from "../../definition/instance-crd.ts";
 import { instanceLabel, parseKey } from "../../definition/names.ts";
 import type { Reason } from "../../definition/outcome.ts";
 import { instanceIdOf, parentOf } from "../../record/parent.ts";
+import type { VerificationRequest } from "../../record/verifications.ts";
 import { type KindRevisions, nextRevisionOf, openWaveOf, revisionFor } from "../../rollout-model/assignment.ts";
 import { hasUnseenEdit } from "../../rollout-model/instance.ts";
 import type { TreeView } from "../../scheduler/tree-view.ts";
@@ -77,6 +78,7 @@ export class InstanceController implements AsyncDisposable {
   /** The new nested instances that wait for that, because their trees decide on their revisions. */
   readonly #awaitingTrees = new Set<string>();
   #due: ReadonlyMap<string, string> | undefined;
+  #requests: ReadonlyMap<string, VerificationRequest> | undefined;
   /** A fingerprint of the settings whose change concerns every instance. */
   #settings = "";
   /** The number of passes that are working on children. */
@@ -203,6 +205,14 @@ export class InstanceController implements AsyncDisposable {
       if (before === undefined || before.get(key) !== due.get(key)) this.#queue.addRoutine(key);
   }
 
+  /** Has the instances run these verifications, and end those that releases have asked for earlier. */
+  requestVerifications(requests: ReadonlyMap<string, VerificationRequest>): void {
+    const before = this.#requests;
+    this.#requests = requests;
+    for (const key of new Set([...(before?.keys() ?? []), ...requests.keys()]))
+      if (JSON.stringify(before?.get(key)) !== JSON.stringify(requests.get(key))) this.#add(key);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all([this.#queue.stop(), this.kind[Symbol.asyncDispose]()]);
   }
@@ -307,6 +317,7 @@ export class InstanceController implements AsyncDisposable {
       latest,
       treeOf: () => trees?.noteOf(key),
       due: this.#due && (this.#due.get(key) ?? ""),
+      verifying: this.#requests && { request: this.#requests.get(key), latest: revisions.get(latest) },
       kind,
       memory,
       deletion: this.#deletions.of(key, instance),
@@ -362,7 +373,13 @@ function isNewlyNested(instance: KubernetesObject): boolean {
 /** Only the status is taken from `written`: an edit that arrived during the pass must still cause another. */
 function inputsOf(pass: LoadedPass, objects: readonly KubernetesObject[], written = pass.instance): PassInputs {
   const { instance, inputs, watchFailure } = pass;
-  return { ...inputs, instance: { ...instance, status: written.status }, objects, watchFailure };
+  return {
+    ...inputs,
+    instance: { ...instance, status: written.status },
+    objects,
+    watchFailure,
+    request: pass.verifying?.request,
+  };
 }
 
 function delayAfter(report: Report, { memory, waitedMs, kind }: LoadedPass): number | undefined {

@@ -7,6 +7,7 @@ import type { WasFree } from "./cache/free-names.ts";
 import type { RenderInputs } from "./cache/pass-cache.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
 import type { SeenDeletion } from "./cache/seen-deletions.ts";
+import type { Verifying } from "./context.ts";
 import type { InstanceMemory } from "./instance-memory.ts";
 
 /** What every step of one pass over an instance has at hand. */
@@ -25,6 +26,7 @@ export interface InstancePass {
   readonly latest: string;
   /** When the update to it is due, or `""` if there is nothing to say. Absent until a new leader knows. */
   readonly due?: string | undefined;
+  readonly verifying?: Verifying | undefined;
   /** Says how the instance's tree stands, if it is in one. */
   readonly treeOf?: (() => TreeNote | undefined) | undefined;
   /** Whether the spec or the revision has changed since the last report. */

@@ -58,11 +58,12 @@ async function getsNowhere({ problems, waitingFor, context }: Judged): Promise<b
   return (await activePodsOf(waitingFor.live, context).catch(ifForbidden(() => []))).some(isStuck);
 }
 
-/** A hook waits for the running action of its instance, and then for those of the nested instances. It never ends one, which may be a restore. */
+/** A hook waits for the running action of its instance, and then for those of the nested instances. It ends only a verification, because any other may be a restore. */
 export function turnOfHooks(context: PassContext): Turn {
   return {
     async take() {
       const actions = new ActionRunner(context);
+      await actions.endVerification();
       const wait = await actions.advance();
       if (wait === undefined) return announceHook(context);
       const { live, recheckMs } = wait;

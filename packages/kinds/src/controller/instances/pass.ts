@@ -161,12 +161,12 @@ function messageOf(error: unknown, { options }: RunningKind): string {
 }
 
 async function apply(pass: InstancePass, request: RenderRequest, rendered: Rendered): Promise<PassResult> {
-  const { kind, memory, objects, waitedMs, wasFree } = pass;
+  const { kind, memory, objects, waitedMs, wasFree, verifying } = pass;
   const { reads, changed, unlisted } = rendered;
   const deleted = [...memory.deletedJobs];
   // A partial render leaves children of two renders, which no record describes.
   memory.applied = listsAll(rendered) ? request.applied && { ...request.applied, changed } : undefined;
-  const occasion = { reader: pass.reader(), concurrency: pass.concurrency(), deleted, waitedMs, wasFree };
+  const occasion = { reader: pass.reader(), concurrency: pass.concurrency(), deleted, waitedMs, wasFree, verifying };
   const context = createContext(request, rendered, kind, occasion);
   const unusable = await refuseName(context);
   if (unusable !== undefined) return { findings: [unusable] };

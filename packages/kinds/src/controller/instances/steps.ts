@@ -68,7 +68,7 @@ export async function runSteps(context: PassContext): Promise<StepResults> {
   const values = await settleValues(judged);
   const volumes = await growVolumes(judged);
   const ran = ranFirst ?? (await advanceHooks());
-  const actions = await runActions(judged, turnOfActions(hooks, judged));
+  const actions = await runActions(judged, turnOfActions(hooks, judged), hooks?.runner.state === "busy");
   const findings = [
     [skipped, workloads.findings, findUnready(judged), wanted.findings, values, volumes, ran, actions.findings],
     findRefusal(judged, children),

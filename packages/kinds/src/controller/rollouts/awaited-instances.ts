@@ -1,3 +1,4 @@
+import { unanswered } from "../../record/verifications.ts";
 import type { RolloutInstance } from "../../rollout-model/instance.ts";
 import type { Scheduled } from "../../scheduler/schedule.ts";
 import { lags, type Member } from "../../scheduler/trees.ts";
@@ -10,7 +11,7 @@ export class AwaitedInstances {
   /** The keys of the instances whose actions are waited for. */
   readonly #acting = new Set<string>();
 
-  constructor({ release, step, standings }: Scheduled) {
+  constructor({ release, step, standings, requests }: Scheduled) {
     const wait = step.do === "wait" ? step : undefined;
     for (const { gates } of step.do === "complete" ? step.later : wait?.for === "gates" ? wait.trees : [])
       for (const gate of gates) if (gate.is === "action") this.#acting.add(gate.action.key);
@@ -25,10 +26,17 @@ export class AwaitedInstances {
         moves ? revision === member.kind.latest && (isReady || !isWatched) : isReady,
       );
     }
+    const verifying = [...requests].filter(
+      ([{ instance }, request]) => unanswered(request, instance.verifications).length > 0,
+    );
+    for (const [member, request] of wait?.for === "verification" ? verifying : [])
+      this.#pending.set(idOf(member), ({ verifications }) => unanswered(request, verifications).length === 0);
     const returning =
       wait?.for === "return" ? standings.flatMap((each) => (each.is === "leftOut" ? each.members : [])) : [];
     const trees = new Set(
-      [...awaited, ...(wait?.for === "halt" ? [] : release.wave), ...returning].map(({ tree }) => tree),
+      [...awaited, ...(wait?.for === "halt" ? [] : release.wave), ...returning, ...requests.keys()].map(
+        ({ tree }) => tree,
+      ),
     );
     for (const tree of trees) for (const each of [...tree, ...tree[0].ancestors]) this.#concerned.add(idOf(each));
   }

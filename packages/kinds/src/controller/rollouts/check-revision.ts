@@ -2,6 +2,7 @@ import { textAt } from "@slipway/objects";
 import type { Revision } from "../../definition/revision.ts";
 import type { KindRevisions } from "../../rollout-model/assignment.ts";
 import type { CheckFailure } from "../../rollout-model/describe-rejection.ts";
+import type { Effects } from "../../scheduler/kind.ts";
 import type { InstanceController } from "../instances/instance-controller.ts";
 import { briefFaultMs } from "../instances/timing.ts";
 import type { FindNested } from "./preview.ts";
@@ -18,6 +19,7 @@ export interface CheckOccasion {
 export interface CheckResult {
   /** The instances whose children the revision is known to leave as they are. */
   readonly unaffected: ReadonlySet<string>;
+  readonly effects?: ReadonlyMap<string, Effects | undefined>;
   /** The instances that the revision would break. Those that fail today are not among them. */
   readonly failures: readonly CheckFailure[];
 }
@@ -55,6 +57,7 @@ export async function checkRevision(
     unaffected: new Set(
       previews.flatMap(({ instance, failure }) => (failure || affected.has(instance) ? [] : instance)),
     ),
+    effects: new Map(previews.map(({ instance, effects }) => [instance, effects])),
     failures: previews.flatMap(({ instance, failure }) =>
       failure?.isNew === true ? [{ instance, message: `${failure.reason}: ${failure.message}` }] : [],
     ),

@@ -1,14 +1,18 @@
 /** Turns the plan of a pass into what a preview shows. Secret values are masked. */
+
 import type { Change } from "@slipway/deploy";
 import { describeConsequence, listClaims, refOfChild, shortName, type Topic } from "@slipway/deploy/engine";
 import { type Difference, formatObjectKey, MASK, type ObjectRef } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { offeredActionsOf, rollsOut } from "@slipway/objects/facts";
+import { isVerification, offeredActionsOf, rollsOut } from "@slipway/objects/facts";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { recordedChildren } from "../../record/children.ts";
+import { declaredHooksOf } from "../../record/declared-hooks.ts";
 import { keyOfEntry } from "../../render/secret-keys.ts";
 import type { Cost } from "../instances/consequences/verdicts.ts";
 import type { PassContext } from "../instances/context.ts";
+import { declareHooks } from "../instances/hooks/declare-hooks.ts";
+import type { HookPreview } from "../instances/hooks/plan-hooks.ts";
 import type { PassPlan } from "../instances/plan/plan-pass.ts";
 import { actionsIn } from "../instances/render/action-marks.ts";
 import { isProvisional, listsAll } from "../instances/render/extent.ts";
@@ -143,9 +147,29 @@ function withoutLiveValue(difference: Difference): Difference {
 /** How the actions of a render differ from those that the instance offers now. */
 export function describeOffers({ parent, rendered }: PassContext): readonly string[] {
   if (!listsAll(rendered)) return [];
-  const [before, after] = [offeredActionsOf(parent.object), actionsIn(rendered.actionMarks)];
+  const before = offeredActionsOf(parent.object);
+  const after = actionsIn(rendered.actionMarks);
   return [
-    ...after.filter((name) => !before.includes(name)).map((name) => `${name} is new, and runs only on request`),
+    ...after
+      .filter((name) => !before.includes(name) && !isVerification(name))
+      .map((name) => `${name} is new, and runs only on request`),
     ...before.filter((name) => !after.includes(name)).map((name) => `${name} is no longer offered`),
   ];
+}
+
+/** The hooks and actions that a revision changes although no release runs them, so that their faults show only when they are needed. */
+export function describeUnrun(
+  plan: PassPlan,
+  running: readonly HookPreview[],
+  context: PassContext,
+): readonly string[] {
+  const [present, offered] = [declaredHooksOf(context.parent.object), offeredActionsOf(context.parent.object)];
+  return declareHooks(plan.hooks, context).flatMap(({ kind, name, events, actions, form }) => {
+    const runs = actions.some(isVerification) || running.some(({ ref }) => ref.kind === kind && ref.name === name);
+    if (runs || present.length === 0 || present.some((each) => each.form === form)) return [];
+    return [
+      ...(events.length > 0 ? [`the ${events.join(" and ")} hook ${kind}/${name}`] : []),
+      ...actions.flatMap((each) => (offered.includes(each) ? `the action ${each}` : [])),
+    ].map((subject) => `${subject} has changed, and will not run in this release`);
+  });
 }

@@ -40,6 +40,7 @@ export class KindRollouts {
       stable,
       instances,
       unaffected: effects.unaffected,
+      effects: effects.byInstance,
       isUnchecked: (key) => mayCheck && !effects.isChecked(key),
     };
   }

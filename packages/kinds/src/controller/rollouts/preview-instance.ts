@@ -17,7 +17,14 @@ import { findingOfRefusal } from "../instances/status/refusals.ts";
 import { Above } from "./changes-above.ts";
 import { checkClasses } from "./check-classes.ts";
 import { checkPods } from "./check-pods.ts";
-import { describeChildren, describeCosts, describeOffers, type PlannedConsequence } from "./describe-plan.ts";
+import {
+  describeChildren,
+  describeCosts,
+  describeOffers,
+  describeUnrun,
+  type PlannedConsequence,
+} from "./describe-plan.ts";
+import { findEffects } from "./find-effects.ts";
 import { findNewHookNames } from "./new-hook-names.ts";
 import type { Failure, InstancePreview, PreviewAttempt, PreviewOccasion } from "./preview.ts";
 import { previewNested } from "./preview-nested.ts";
@@ -90,10 +97,14 @@ async function preview(
     ...nested.warnings,
   ];
   const [actions, allHooks] = [describeOffers(context), [...hooks, ...nested.hooks]];
+  const isRevision = above !== undefined || stored === undefined;
+  const unrun = isRevision ? [...describeUnrun(plan, hooks, context), ...nested.unrun] : [];
   const { isReady } = rolloutInstanceOf(parent.object);
   return {
     instance,
     changes: [...own, ...nested.changes],
+    ...(unrun.length > 0 && { unrun }),
+    ...(isRevision && { effects: findEffects(plan, hooks, nested.onEach, context) }),
     ...(actions.length > 0 && { actions }),
     values: plan.requests.map(({ value, standing, predatesMark, live }) => ({
       value,

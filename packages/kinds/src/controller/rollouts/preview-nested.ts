@@ -1,4 +1,5 @@
 /** Previews the nested instances whose specs a plan writes, each with the revision that it will run by then. */
+
 import type { Change } from "@slipway/deploy";
 import { shortName } from "@slipway/deploy/engine";
 import { builtInScope, type KubernetesObject, textAt } from "@slipway/objects";
@@ -7,6 +8,7 @@ import type { Revision } from "../../definition/revision.ts";
 import { describeDataHolders } from "../../operations/data-holders.ts";
 import { parentOf } from "../../record/parent.ts";
 import { isPaused, rolloutInstanceOf } from "../../rollout-model/instance.ts";
+import type { Effects } from "../../scheduler/kind.ts";
 import type { RunningKind } from "../instances/cache/running-kind.ts";
 import { causeOfChild } from "../instances/cause/child-cause.ts";
 import { markBeforeEdit } from "../instances/cause/pass-cause.ts";
@@ -23,6 +25,8 @@ interface NestedEffects {
   readonly consequences: PlannedConsequence[];
   readonly hooks: HookPreview[];
   readonly warnings: string[];
+  readonly unrun: string[];
+  readonly onEach: Effects[];
   /** That of the first nested instance which is sure to stall. */
   failure?: Failure | undefined;
 }
@@ -47,7 +51,7 @@ export async function previewNested(
   options: NestedOptions,
 ): Promise<NestedEffects> {
   const { findNested, above } = options;
-  const effects: NestedEffects = { changes: [], consequences: [], hooks: [], warnings: [] };
+  const effects: NestedEffects = { changes: [], consequences: [], hooks: [], warnings: [], unrun: [], onEach: [] };
   if (findNested === undefined || above.depth > maxDepth) return effects;
   const changes = new Map(plan.changes.filter(mayChangeRender).map((change) => [change.target.key, change]));
   for (const change of plan.targets.flatMap(({ key }) => changes.get(key) ?? [])) {
@@ -141,6 +145,8 @@ function add(effects: NestedEffects, name: string, found: Found): void {
   const named = (text: string): string => `${name}: ${text}`;
   effects.changes.push(...changes.map((change) => ({ ...change, parent: change.parent ?? name })));
   effects.hooks.push(...hooks);
+  effects.unrun.push(...(found.unrun ?? []).map(named));
+  if (found.effects !== undefined) effects.onEach.push(found.effects);
   effects.warnings.push(
     ...warnings.map(named),
     ...(waits ? [named(`${waits}, so its other changes are not known`)] : []),

@@ -1,7 +1,9 @@
 /** What a preview of one instance needs, and what it finds. */
+
 import type { Reader } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectRef } from "@slipway/objects";
 import type { Revision } from "../../definition/revision.ts";
+import type { Effects } from "../../scheduler/kind.ts";
 import type { RunningKind } from "../instances/cache/running-kind.ts";
 import type { Fault } from "../instances/cluster/faults.ts";
 import type { HookPreview } from "../instances/hooks/plan-hooks.ts";
@@ -27,6 +29,10 @@ export interface InstancePreview {
   readonly hooks?: readonly HookPreview[] | undefined;
   /** A sentence for each action that it would gain or lose. @default none */
   readonly actions?: readonly string[] | undefined;
+  /** A sentence for each hook and action that would change without running. @default none */
+  readonly unrun?: readonly string[] | undefined;
+  /** What the scheduler needs to know about a revision. It is absent for an edit, and if the preview has failed. */
+  readonly effects?: Effects | undefined;
   /** Empty if its children stay as they are. */
   readonly changes: readonly ChildChange[];
 }

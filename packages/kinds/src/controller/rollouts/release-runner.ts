@@ -7,7 +7,7 @@ import { describeRejection } from "../../rollout-model/describe-rejection.ts";
 import { latestStatusOf } from "../../rollout-model/rollout.ts";
 import { dueTimes } from "../../scheduler/describe/forecast.ts";
 import type { Kind, KindFacts } from "../../scheduler/kind.ts";
-import { type Scheduled, schedule } from "../../scheduler/schedule.ts";
+import { requestsFor, type Scheduled, schedule } from "../../scheduler/schedule.ts";
 import { type KindWrite, statusesOf } from "../../scheduler/statuses.ts";
 import { treeViewOf } from "../../scheduler/tree-view.ts";
 import type { Member } from "../../scheduler/trees.ts";
@@ -70,7 +70,9 @@ export class ReleaseRunner {
       const awaited = new AwaitedInstances(scheduled);
       for (const kind of scheduled.release.members) {
         this.#awaited.set(kind.name, awaited);
-        participantOf(kind, occasion).rollouts.controller.showTrees(treeViewOf(kind, scheduled));
+        const { controller } = participantOf(kind, occasion).rollouts;
+        controller.showTrees(treeViewOf(kind, scheduled));
+        if (waiting === undefined) controller.requestVerifications(requestsFor(kind, all));
       }
     }
     if (waiting !== undefined) return waiting;

@@ -1,5 +1,6 @@
 import type { RolloutStatus } from "../../definition/definition-status.ts";
 import type { RolloutInstance } from "../../rollout-model/instance.ts";
+import type { Effects } from "../../scheduler/kind.ts";
 import type { CheckResult } from "./check-revision.ts";
 
 type Work = "going on" | "ready" | `ready, but ${string}` | "stalled" | "paused";
@@ -14,6 +15,7 @@ function workOf({ isReady, notes, isActive, stall }: RolloutInstance): Work {
 export class RevisionEffects {
   readonly revision: string;
   readonly unaffected: Set<string>;
+  readonly byInstance: Map<string, Effects> = new Map();
   /** The state in which each instance was checked. */
   readonly #checked = new Map<string, { readonly specId: string | undefined; readonly work: Work }>();
 
@@ -22,11 +24,17 @@ export class RevisionEffects {
     this.revision = revision;
   }
 
-  note(instances: readonly RolloutInstance[], { unaffected }: CheckResult): void {
+  note(instances: readonly RolloutInstance[], { unaffected, effects }: CheckResult): void {
+    const shared = new Map<string, Effects>();
     for (const instance of instances) {
       const { key, specId } = instance;
       this.#checked.set(key, { specId, work: workOf(instance) });
       this.unaffected[unaffected.has(key) ? "add" : "delete"](key);
+      const found = effects?.get(key);
+      const text = JSON.stringify(found);
+      if (found === undefined) this.byInstance.delete(key);
+      else this.byInstance.set(key, shared.get(text) ?? found);
+      if (found !== undefined && !shared.has(text)) shared.set(text, found);
     }
   }
 

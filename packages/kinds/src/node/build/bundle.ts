@@ -113,9 +113,14 @@ export async function bundleModule(module: string, inputs: BuildInputs, keepsRol
     sourceMap: sourceMap.toString("base64"),
     files: [...files].sort(byCodeUnit),
     calls: [
-      ...["author/action", "author/hook", "author/unique", "author/waiting", "author/kubernetes-type"].flatMap(
-        (file) => chunk.modules[ownFile(file)]?.renderedExports ?? [],
-      ),
+      ...[
+        "author/action",
+        "author/hook",
+        "author/unique",
+        "author/verify",
+        "author/waiting",
+        "author/kubernetes-type",
+      ].flatMap((file) => chunk.modules[ownFile(file)]?.renderedExports ?? []),
       ...(writesHooks ? ["hook"] : []),
       ...(addsDependencies ? ["addDependency"] : []),
       ...(context.hasSecretOptions() ? ["secret with options"] : []),

@@ -29,7 +29,10 @@ export class ChartRenderer {
     }
     if (dns1123Label(namespace).length > 0) return `${JSON.stringify(namespace)} is not the name of a namespace.`;
     const chart = hash("sha256", archive) + digestOf([capabilities.kubeVersion, capabilities.apiVersions]);
-    const key = hash("sha256", JSON.stringify([chart, releaseName, namespace, values, request.isOnce]));
+    const key = hash(
+      "sha256",
+      JSON.stringify([chart, releaseName, namespace, values, request.isOnce, request.hasTests]),
+    );
     const known = this.#results.get(key);
     if (known !== undefined) return JSON.parse(inflateSync(known).toString());
     let result: ChartOutput | string;

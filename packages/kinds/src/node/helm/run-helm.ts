@@ -58,7 +58,8 @@ async function runTemplate(
   const [program = "", ...args] = [
     ...(process.platform === "win32" ? [] : ["/bin/sh", "-c", limited, "sh"]),
     helm,
-    ...["template", releaseName, "./chart.tgz", `--namespace=${namespace}`, "--values=-", "--skip-tests"],
+    ...["template", releaseName, "./chart.tgz", `--namespace=${namespace}`, "--values=-"],
+    ...(request.hasTests ? [] : ["--skip-tests"]),
     `--kube-version=${capabilities.kubeVersion}`,
     ...capabilities.apiVersions.map((each) => `--api-versions=${each}`),
   ];

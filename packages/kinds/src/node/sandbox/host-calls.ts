@@ -114,7 +114,7 @@ function instanceCalls(input: RenderInput, effects: Effects): InstanceCalls {
       }
       if (effects.needs === undefined && effects.unanswered === undefined) {
         effects.unanswered = chartQuestion(digest, release);
-        effects.chart = chart;
+        effects.chart = release.hasTests === true ? { ...chart, hasTests: true } : chart;
       }
       throw new Error("The chart has not been rendered yet.");
     },

@@ -12,7 +12,7 @@ import type { KindWrite } from "../statuses.ts";
 import type { Member } from "../trees.ts";
 import { inOrder } from "../waves.ts";
 import { approvalsOf, approverOf, describeAction } from "./gates.ts";
-import { listKeys } from "./stops.ts";
+import { describePostponed, listKeys } from "./stops.ts";
 
 export interface PlannedStage {
   readonly title: string;
@@ -53,7 +53,8 @@ export function planStages(kind: Kind, { release: { settings }, standings }: Sch
       .filter(comesLater)
       .sort((a, b) => byCodeUnit(a.tree[0].instance.key, b.tree[0].instance.key))) {
       const gate = each.gates.find(({ is }) => is !== "approval");
-      const waitsFor = gate?.is === "action" ? `a wave after ${describeAction(gate.action)}` : windowOf(each);
+      let waitsFor = gate?.is === "action" ? `a wave after ${describeAction(gate.action)}` : windowOf(each);
+      if (gate?.is === "verification") waitsFor = `a wave after ${describePostponed(gate.verifier)}`;
       later.set(waitsFor, [...(later.get(waitsFor) ?? []), ...keysOf([each])]);
     }
     const waits = new Set(standings.flatMap((each) => (each.stage === index ? each.members.map(waitSecondsOf) : [])));
@@ -112,6 +113,7 @@ export function dueTimes({ kind, status, scheduled }: KindWrite): ReadonlyMap<st
       if (gate.is === "approval") conditions.push("after an approval");
       if (gate.is === "window") conditions.push(`in ${windowOf(each)}`);
       if (gate.is === "action") conditions.push(`after ${describeAction(gate.action)}`);
+      if (gate.is === "verification") conditions.push(`after ${describePostponed(gate.verifier)}`);
     }
     if (conditions.length > 0)
       for (const { instance } of laggingIn(each, kind))

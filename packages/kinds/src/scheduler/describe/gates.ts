@@ -1,4 +1,5 @@
 /** The words for what a release waits for between two waves: `status.rollout.gate`. */
+
 import { byCodeUnit, formatTime } from "@slipway/objects";
 import { remedy } from "@slipway/objects/facts";
 import type { RolloutGate } from "../../definition/definition-status.ts";
@@ -12,7 +13,8 @@ import type { Kind } from "../kind.ts";
 import type { Scheduled } from "../schedule.ts";
 import type { AwaitedApproval } from "../settings.ts";
 import type { Behind, Standing } from "../standing.ts";
-import { listKeys, noProof } from "./stops.ts";
+import { isPassed, thoseThat } from "../trial.ts";
+import { describePostponed, listKeys, noProof } from "./stops.ts";
 
 /** Tells whether the release of another kind goes on without a person or a window. */
 export type IsBusy = (kind: Kind) => boolean;
@@ -41,6 +43,11 @@ export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): Rollou
       return { reason: "Paused", message: `the rollout is paused. To go on: ${resume(step.by)}`, kind: step.by.name };
     case "gates":
       return gateOfTrees(step.trees, release.kinds, scheduled, isBusy);
+    case "postponed": {
+      const awaited = step.trials.flatMap((each) => thoseThat("postponed", each)).map(describePostponed);
+      const advice = adviseHaste(release.kinds.at(-1) ?? kind, scheduled);
+      return { reason: "Action", message: `the release waits for ${listSome(awaited, "; ", 1)}. ${advice}` };
+    }
     case "settling": {
       const keys = listKeys(step.trees.flatMap(({ members }) => members.slice(0, 1)));
       const message = {
@@ -62,7 +69,9 @@ export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): Rollou
     }
     case "proof": {
       const subject = step.kind === kind ? "" : `its release waits for ${titleOfKind(step.kind)}: `;
-      const owed = `${step.areDeleted ? "Deleted too early" : "Held, paused or not ready"}: ${listSome(step.keys, ", ", 3)}`;
+      const fails = scheduled.standings.some(({ trial }) => !isPassed(trial));
+      const why = fails ? "Held, paused, not ready or not verified" : "Held, paused or not ready";
+      const owed = `${step.areDeleted ? "Deleted too early" : why}: ${listSome(step.keys, ", ", 3)}`;
       return { reason: "Proof", message: `${subject}${noProof}. ${owed}. To do without proof: ${resume(step.kind)}` };
     }
     case "release":
@@ -79,7 +88,7 @@ function gateOfTrees(
   scheduled: Scheduled,
   isBusy: IsBusy,
 ): RolloutGate | undefined {
-  const order = ["approval", "pause", "release", "action", "window"] as const;
+  const order = ["approval", "pause", "release", "action", "verification", "window"] as const;
   const first = order.find((is) => trees.some(({ gates }) => gates[0]?.is === is));
   const waiting = trees
     .filter(({ gates }) => gates[0]?.is === first)
@@ -118,6 +127,11 @@ function gateOfTrees(
       );
       return { reason: "Action", message: `${subject} ${listSome([...actions].sort(byCodeUnit), "; ", 3)}` };
     }
+    case "verification":
+      return {
+        reason: "Action",
+        message: `${subject} ${describePostponed(gate.verifier)}. ${adviseHaste(lead, scheduled)}`,
+      };
     case "window": {
       const windows = namespaces.flatMap((each) => describeWindow(each, lead.calendar) ?? []);
       const untilMs = waiting.map(opensAtMs).find((each) => each > 0);

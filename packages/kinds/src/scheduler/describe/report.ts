@@ -1,6 +1,8 @@
 /** What a definition says about the step of its release: its conditions, and the fields that commands and health checks read. */
+
 import { remedy } from "@slipway/objects/facts";
 import { type RevisionRecord, type RolloutReport, statusOf } from "../../definition/definition-status.ts";
+import { listSome } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import { titleOf } from "../../rollout-model/calendar.ts";
 import { withdrawnMessage } from "../../rollout-model/describe.ts";
@@ -65,12 +67,13 @@ function haltOf({ step }: Scheduled): Omit<Halt, "for"> | undefined {
 /** The kind of another release whose revision is on its way to a tree that `stopped` has broken. */
 function findFix(stopped: Kind, all: readonly Scheduled[]): Kind | undefined {
   const own = all.find(({ release }) => release.members.includes(stopped))?.release.members ?? [];
-  const isTrying = ({ release, standings }: Scheduled): boolean =>
+  const isTrying = ({ release, standings, step }: Scheduled): boolean =>
     standings.some(
       (each) => each.is === "behind" && each.target.isUrgent && own.some((kind) => kind === each.brokenBy),
     ) ||
     (release.turn?.isUrgent === true &&
-      standings.some(({ is }) => is === "moving") &&
+      (standings.some(({ is }) => is === "moving") ||
+        (step.do === "wait" && ["minReady", "verification"].includes(step.for))) &&
       release.kinds.some(({ record }) =>
         record.release.mends?.some((mend) => own.some(({ name }) => name === mend.kind)),
       ));
@@ -132,6 +135,16 @@ function describeWork(kind: Kind, record: RevisionRecord, { step, release }: Sch
   if (wait?.for === "gathering") return "waiting for the other revisions of its release";
   if (wait?.for === "firstLook") return "looking at the instances that have moved";
   if (wait?.for === "return") return "waiting for the skipped instances to return";
+  if (wait?.for === "verification") {
+    const names = new Set(wait.trials.flatMap(({ verifiers }) => verifiers.map(({ name }) => name)));
+    const when =
+      wait.dueMs !== undefined
+        ? "before the move"
+        : step.stage === undefined
+          ? "after the move"
+          : "at the end of the stage";
+    return `verifying ${listKeys(wait.trials.map(({ tree }) => tree[0]))} ${when}: ${listSome([...names], ", ", 3)}`;
+  }
   if (wait?.for === "outage")
     return at(wait.trees[0]?.member.kind) + describeOutage(wait.trees, "moved earlier and must recover first");
 

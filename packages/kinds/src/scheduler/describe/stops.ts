@@ -1,4 +1,5 @@
 /** The words for trees that hold up or stop a release. */
+
 import { byCodeUnit } from "@slipway/objects";
 import { shortenAroundRemedies } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
@@ -7,6 +8,7 @@ import type { Failed, Moving } from "../standing.ts";
 import { answering } from "../step.ts";
 import type { Stop } from "../step-types.ts";
 import type { Member } from "../trees.ts";
+import type { Verifier } from "../verifiers.ts";
 
 export const noProof = "no instance has proved the revision, so it does not become stable";
 
@@ -21,9 +23,25 @@ export function describeStop(stop: Stop, { settings }: Release): string {
       return `${listKeys(stop.trees.map(answering))}: not ready after ${stop.seconds} seconds${hiddenCauseOf(stop.trees)}`;
     case "outage":
       return describeOutage(stop.trees, `moved earlier and did not recover within ${settings.deadlineSeconds} seconds`);
+    case "verification": {
+      const { member, verifier } = stop;
+      return `${member.instance.key}: ${subjectOf(verifier.member, member)}${describeFailure(verifier)}`;
+    }
     case "lost":
       return `${noProof}. Deleted, paused or held too early: ${listSome(stop.keys, ", ", 3)}`;
   }
+}
+
+function describeFailure({ name, before, after }: Verifier): string {
+  let fact = "passed before the move, and fails now";
+  if (before === undefined) fact = "fails";
+  else if (before.failure !== undefined) fact = "fails, as it did before the move, and has passed in no instance";
+  return `${name} ${fact}: ${after?.failure?.replace(/\.$/, "")}`;
+}
+
+export function describePostponed({ name, member, postponed }: Verifier): string {
+  const why = postponed?.why.replace(/\.$/, "") ?? "an action is running in its tree";
+  return `a result of ${name} of ${member.kind.definition.spec.kind} ${member.instance.key}: ${why}`;
 }
 
 /** Names the instances, says `fact` about them, and adds the cause of the first. */
@@ -31,8 +49,9 @@ export function describeOutage(trees: readonly Failed[], fact: string): string {
   const keys = trees.map(({ member }) => member.instance.key);
   const [first] = trees;
   const said = `${listSome(keys, ", ", 3)} ${fact}`;
-  if (first?.cause.instance.trouble === undefined) return said;
-  const cause = subjectOf(first.cause, first.member) + first.cause.instance.trouble.message;
+  const trouble = first?.verifier ? describeFailure(first.verifier) : first?.cause.instance.trouble?.message;
+  if (first === undefined || trouble === undefined) return said;
+  const cause = subjectOf(first.cause, first.member) + trouble;
   return `${said}: ${keys.length > 1 ? `${keys[0]}: ` : ""}${shortenAroundRemedies(cause, 2_000).toWellFormed()}`;
 }
 

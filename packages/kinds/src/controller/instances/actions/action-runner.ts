@@ -8,17 +8,19 @@ import {
   SlipwayError,
   shorten,
 } from "@slipway/objects";
-import { isCompleteJob, isHook, isInstance, keyOf } from "@slipway/objects/facts";
+import { isCompleteJob, isHook, isInstance, isVerification, keyOf } from "@slipway/objects/facts";
 import {
   type ActionRecord,
   actionRecordAnnotation,
   actionRecordOf,
   formatActions,
+  isOfRelease,
   type RecordedRun,
+  withoutRun,
   withRun,
 } from "../../../record/action-record.ts";
-import { renamedAttempt, runOf } from "../../../record/hook-run.ts";
-import { faultOf, isRetriedSilently } from "../cluster/faults.ts";
+import { renamedAttempt, runOf, verifyingAttempt } from "../../../record/hook-run.ts";
+import { faultOf, isRetriedSilently, unlessRefused } from "../cluster/faults.ts";
 import { confirmInstance } from "../cluster/instance-writer.ts";
 import type { PassContext } from "../context.ts";
 import { isAwaited, type RunnableHook } from "../hooks/hook-ids.ts";
@@ -28,6 +30,13 @@ import { describeError } from "../status/refusals.ts";
 import { briefFaultMs, diagnosisMs, stoppingMs, type Wait } from "../timing.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
 import { advanceNested } from "./nested-action.ts";
+import { limitVerification, type StepWait } from "./verification-limits.ts";
+
+/** A run that has ended in this pass. */
+interface Ended extends Pick<StepWait, "repeatInMs"> {
+  readonly run: RecordedRun;
+  readonly failure: string | undefined;
+}
 
 /**
  * Runs one request at a time. A run is recorded before its object is created, and the object names its run, so the process may die
@@ -35,6 +44,7 @@ import { advanceNested } from "./nested-action.ts";
  */
 export class ActionRunner {
   readonly objects: HookObjects;
+  readonly ended: Ended[] = [];
   readonly #context: PassContext;
   /** Whether this pass has recorded the run's present step, so that no earlier one can have created its object. */
   #isStepNew = false;
@@ -56,14 +66,18 @@ export class ActionRunner {
     return this.record.runs.find(({ state }) => state === "Running");
   }
 
-  async begin(run: RecordedRun, steps: readonly ActionStep[]): Promise<void> {
+  async begin(run: RecordedRun, steps: readonly ActionStep[]): Promise<Wait | undefined> {
     const keys = steps.map(({ target }) => target.key);
     await this.#save({ ...run, state: "Running", startTime: this.#now(), steps: keys });
+    return this.advance(steps);
   }
 
-  async end(run: RecordedRun, failure?: string): Promise<undefined> {
+  /** @param repeatInMs present if the run has no result. That of a release then leaves no trace. */
+  async end(run: RecordedRun, failure?: string, repeatInMs?: number): Promise<undefined> {
     const { secrets, kind } = this.#context;
     const message = failure && shorten(secrets.mask(failure), 500).toWellFormed();
+    this.ended.push({ run, failure: message, repeatInMs });
+    if (repeatInMs !== undefined && isOfRelease(run)) return this.endVerification();
     const state = message === undefined ? "Succeeded" : "Failed";
     await this.#save({ ...run, state, message, completionTime: this.#now() });
     const text = `The action ${run.action} has ${message === undefined ? "succeeded" : `failed: ${message}`}`;
@@ -75,21 +89,45 @@ export class ActionRunner {
     );
   }
 
-  /** Takes the running action as far as it goes. Returns what it waits for, or `undefined` if none runs any more. */
-  async advance(): Promise<Wait | undefined> {
+  /** Ends a running verification without a result, and deletes its objects. */
+  async endVerification(): Promise<undefined> {
+    const run = this.running;
+    if (run === undefined || !isVerification(run.action)) return;
+    for (const live of this.objects.started)
+      if (runOf(live, this.#context.parent.object)?.id === run.id) await this.objects.delete(live).catch(unlessRefused);
+    if (isOfRelease(run)) await this.#store(withoutRun(this.record, run));
+    else await this.#save({ ...run, state: "Skipped", message: "it has made way for a change of the instance" });
+  }
+
+  /**
+   * Takes the running action as far as it goes. Returns what it waits for, or `undefined` if none runs any more.
+   *
+   * @param given its steps. @default those of the render
+   */
+  async advance(given?: readonly ActionStep[]): Promise<Wait | undefined> {
     for (let run = this.running; run !== undefined; run = this.running) {
       const [key, ...steps] = run.steps ?? [];
-      const wait = key === undefined ? undefined : await this.#advanceStep(run, key as ObjectKey); // it is only compared
+      let wait = key === undefined ? undefined : await this.#advanceStep(run, key as ObjectKey, given); // it is only compared
+      if (wait !== undefined && isVerification(run.action))
+        wait = limitVerification(
+          wait,
+          this.#sinceMs(run.startTime),
+          this.#context.kind.deadlineMs,
+          this.#context.host.now(),
+        );
       if (wait?.hasFailed === false) return wait;
-      if (wait !== undefined || steps.length === 0) await this.end(run, wait?.message);
+      if (wait !== undefined || steps.length === 0) await this.end(run, wait?.message, wait?.repeatInMs);
       else await this.#save({ ...run, steps, isStarted: undefined, isRenamed: undefined });
     }
     return undefined;
   }
 
-  async #advanceStep(run: RecordedRun, key: ObjectKey): Promise<Wait | undefined> {
-    const step =
-      stepsOfAction(run.action, this.#context).find(({ target }) => target.key === key) ?? this.#unrendered(run, key);
+  async #advanceStep(
+    run: RecordedRun,
+    key: ObjectKey,
+    steps = stepsOfAction(run.action, this.#context),
+  ): Promise<StepWait | undefined> {
+    const step = steps.find(({ target }) => target.key === key) ?? this.#unrendered(run, key);
     if (step === undefined) {
       const { rendered } = this.#context;
       return { message: rendered.needs ?? "its objects are no longer rendered", hasFailed: !isProvisional(rendered) };
@@ -117,7 +155,7 @@ export class ActionRunner {
     return { target: createTarget(live), isNested: isInstance(live) && !isHook(live) };
   }
 
-  async #advanceObject(run: RecordedRun, rendered: Target): Promise<Wait | undefined> {
+  async #advanceObject(run: RecordedRun, rendered: Target): Promise<StepWait | undefined> {
     const { parent, deleted = [] } = this.#context;
     const hook = hookOf(run, rendered);
     const { key, ref } = hook.target;
@@ -146,7 +184,7 @@ export class ActionRunner {
       if (wait !== undefined) return wait;
     }
     const live = this.objects.at(key);
-    const gone = fails("was deleted before its result was known");
+    const gone = { ...fails("was deleted before its result was known"), repeatInMs: diagnosisMs };
     if (live === undefined || !isOfRun(live)) return gone;
     const wait = await this.objects.judge(hook, live);
     await this.#noteStart(run, wait);
@@ -163,9 +201,12 @@ export class ActionRunner {
 
   #save(run: RecordedRun): Promise<void> {
     this.#isStepNew = true;
-    return this.#context.writer.annotate({
-      [actionRecordAnnotation]: formatActions(withRun(this.record, run), this.#context.writer.instance),
-    });
+    return this.#store(withRun(this.record, run));
+  }
+
+  #store(record: ActionRecord): Promise<void> {
+    const { writer } = this.#context;
+    return writer.annotate({ [actionRecordAnnotation]: formatActions(record, writer.instance) });
   }
 
   #sinceMs(time: string | undefined): number {
@@ -177,8 +218,9 @@ export class ActionRunner {
   }
 }
 
-function hookOf({ id, isRenamed }: RecordedRun, target: Target): RunnableHook {
-  const hook = { event: "action", id, attempt: id, target, deletePolicies: ["before-hook-creation"] } as const;
+function hookOf({ id, action, isRenamed }: RecordedRun, target: Target): RunnableHook {
+  const attempt = isVerification(action) ? verifyingAttempt : id;
+  const hook = { event: "action", id, attempt, target, deletePolicies: ["before-hook-creation"] } as const;
   if (!isRenamed) return hook;
   const metadata = { ...target.body.metadata, name: `${target.ref.name.slice(0, 52)}-${id}` };
   return { ...hook, attempt: renamedAttempt, target: createTarget({ ...target.body, metadata }) };

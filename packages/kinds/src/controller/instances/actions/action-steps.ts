@@ -3,6 +3,7 @@ import { byCodeUnit } from "@slipway/objects";
 import { hookWeightOf } from "@slipway/objects/facts";
 import type { PassContext } from "../context.ts";
 import { isAwaited } from "../hooks/hook-ids.ts";
+import { isMarkOf } from "../render/action-marks.ts";
 import { preparePass } from "../targets.ts";
 
 export interface ActionStep {
@@ -17,13 +18,10 @@ export function stepsOfAction(action: string, context: PassContext): readonly Ac
   const own = hooks.filter((hook) => !targets.some(({ key }) => key === hook.key));
   return (context.rendered.actionMarks ?? [])
     .filter(({ actions }) => actions.includes(action))
-    .flatMap(({ component, body: { kind, metadata }, isNested }) =>
-      (isNested ? targets : own)
-        .filter(
-          ({ construct = component, ref }) =>
-            construct === component && ref.kind === kind && ref.name === (metadata.name || ref.name),
-        )
-        .map((target) => ({ target, isNested })),
+    .flatMap((mark) =>
+      (mark.isNested ? targets : own)
+        .filter((target) => isMarkOf(mark, target))
+        .map((target) => ({ target, isNested: mark.isNested })),
     )
     .sort(
       ({ target: a }, { target: b }) =>

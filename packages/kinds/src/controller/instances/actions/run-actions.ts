@@ -12,6 +12,7 @@ import {
 import type { Findings } from "../../../record/findings.ts";
 import type { Judged } from "../apply/await-children.ts";
 import type { Written } from "../apply/write-children.ts";
+import { declareHooks } from "../hooks/declare-hooks.ts";
 import { childrenNamedBy } from "../hooks/hook-needs.ts";
 import { actionsIn } from "../render/action-marks.ts";
 import { listsAll } from "../render/extent.ts";
@@ -20,6 +21,7 @@ import { unwatched, type Wait } from "../timing.ts";
 import { ActionRunner } from "./action-runner.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
 import { awaitsParentHook, parentHookWait } from "./parent-hook.ts";
+import { Verifications, withForms } from "./run-verifications.ts";
 import { tidyActions } from "./tidy-actions.ts";
 
 /** Whether it is the turn of an action, which may only pass its request on to nested instances. */
@@ -28,11 +30,13 @@ export type MayBegin = (isNested: boolean) => Promise<boolean>;
 export async function runActions(
   judged: Judged,
   mayBegin: MayBegin,
+  isHookBusy: boolean,
 ): Promise<{ readonly findings: Findings; readonly report: ActionReport }> {
-  const { rendered, cached, secrets, writer, host } = judged.context;
+  const { rendered, cached, secrets, writer, host, verifying } = judged.context;
   const offered = listsAll(rendered) ? actionsIn(rendered.actionMarks) : undefined;
-  if (actionRecordOf(writer.instance)?.serial === 0 && !cached.some(isOfAction))
-    return { findings: [], report: { offered } };
+  const hooks = offered && declareHooks(judged.plan.hooks, judged.context);
+  if (actionRecordOf(writer.instance)?.serial === 0 && !cached.some(isOfAction) && !verifying?.request)
+    return { findings: [], report: { offered, hooks, verifications: withForms(judged.context) } };
   const runner = new ActionRunner(judged.context);
   const { sent, serial } = reportedRecordOf(writer.instance);
   const taken = actionRequestsOf(writer.instance).filter((each) => sent.includes(idOfRequest(each)));
@@ -40,14 +44,23 @@ export async function runActions(
     ...Object.fromEntries(taken.map(({ annotation }) => [annotation, undefined])),
     [actionRecordAnnotation]: formatActions(runner.record, writer.instance),
   });
-  const wait =
-    (await runner.advance()) ??
+  const verifications = new Verifications(runner, judged.context);
+  let wait =
+    (await verifications.advance()) ??
     (awaitsParentHook(writer.instance, host.now()) ? parentHookWait : await beginNext(runner, judged, mayBegin));
-  await tidyActions(runner.objects, judged.context);
-  const report = { offered, record: runner.record, waitsFor: wait && secrets.mask(wait.message) };
+  if (runner.running === undefined && !isHookBusy) wait = (await verifications.beginNext()) ?? wait;
+  await tidyActions(runner.objects, judged.context, judged.plan);
+  const { findings, all } = verifications;
+  const report = {
+    offered,
+    hooks,
+    verifications: all,
+    record: runner.record,
+    waitsFor: wait && secrets.mask(wait.message),
+  };
   // Requests and Jobs are tidied once the status has the record, and writing the status causes no pass.
-  if (wait === undefined && serial === runner.record.serial) return { findings: [], report };
-  return { findings: [{ ...unwatched, recheckMs: wait?.recheckMs ?? unwatched.recheckMs }], report };
+  if (wait === undefined && serial === runner.record.serial) return { findings, report };
+  return { findings: [...findings, { ...unwatched, recheckMs: wait?.recheckMs ?? unwatched.recheckMs }], report };
 }
 
 /** One run begins in a pass at most. Its record causes the next pass. */
@@ -67,8 +80,7 @@ async function beginNext(runner: ActionRunner, judged: Judged, mayBegin: MayBegi
   // A running action keeps the instance on the revision that its status names, so that has to be this one first.
   if (textAt(writer.instance, "status", "revision") !== revision.name)
     return { message: "it is about to start", hasFailed: false, recheckMs: 1 };
-  await runner.begin(run, steps);
-  return runner.advance();
+  return runner.begin(run, steps);
 }
 
 /** A failed change may have left out children that the action uses. */

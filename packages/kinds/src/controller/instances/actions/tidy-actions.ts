@@ -1,4 +1,4 @@
-import { type KubernetesObject, memberAt } from "@slipway/objects";
+import { type KubernetesObject, memberAt, type ObjectKey } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import {
   deletePoliciesOf,
@@ -10,27 +10,36 @@ import {
   metadataPatch,
   runsToEnd,
 } from "@slipway/objects/facts";
-import { reportedRecordOf } from "../../../record/action-record.ts";
-import { runOf } from "../../../record/hook-run.ts";
-import { isRefusal } from "../cluster/faults.ts";
+import { actionRecordOf, reportedRecordOf } from "../../../record/action-record.ts";
+import { isOfVerification, runOf } from "../../../record/hook-run.ts";
+import { unlessRefused } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import { isRequiredByPods } from "../hooks/hook-needs.ts";
 import type { HookObjects } from "../hooks/hook-objects.ts";
 import { pausePatch, resumePatch } from "../hooks/time-to-live.ts";
+import type { PassPlan } from "../plan/plan-pass.ts";
+import { listsAll } from "../render/extent.ts";
 
 /** Applies delete policies and times to live once the status has the result, and keeps a restored Job from running again. */
-export async function tidyActions(objects: HookObjects, { cached, writer: { instance } }: PassContext): Promise<void> {
+export async function tidyActions(
+  objects: HookObjects,
+  { cached, rendered, writer: { instance } }: PassContext,
+  plan: PassPlan,
+): Promise<void> {
+  const isDropped = (key: ObjectKey): boolean =>
+    listsAll(rendered) && ![...plan.hooks, ...plan.targets].some((each) => each.key === key);
   const { runs } = reportedRecordOf(instance);
   // An action stalls nothing, even if admission protects its object.
-  const remove = (live: KubernetesObject): Promise<unknown> =>
-    objects.delete(live).catch((error: unknown) => isRefusal(error) || Promise.reject(error));
+  const remove = (live: KubernetesObject): Promise<unknown> => objects.delete(live).catch(unlessRefused);
   for (const key of cached.filter(isOfAction).map(keyOf)) {
     const live = objects.at(key);
     if (live === undefined || !isOfAction(live) || live.metadata.deletionTimestamp !== undefined) continue;
     const [id, ref] = [runOf(live, instance)?.id, refOf(live)];
     const run = runs.find((each) => each.id === id);
     const hasSucceeded = run?.state === "Succeeded";
-    if (id === undefined) {
+    if (isOfVerification(live) && isDropped(key)) {
+      if (!actionRecordOf(instance)?.runs.some((each) => each.id === id && !hasEnded(each))) await remove(live);
+    } else if (id === undefined) {
       if (runsToEnd(ref) && !isCompleteJob(live)) await remove(live);
     } else if (run === undefined || !hasEnded(run)) {
       if (run !== undefined) await objects.patch(live, pausePatch(live));

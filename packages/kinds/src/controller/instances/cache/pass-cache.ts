@@ -1,7 +1,9 @@
 /** The caches that let a pass over an instance, or its render, be skipped. Losing them costs only time. */
+
 import { byCodeUnit, formatJson, type KubernetesObject } from "@slipway/objects";
 import { hashOf } from "../../../definition/hash.ts";
 import { recordAnnotation } from "../../../record/instance-record.ts";
+import type { VerificationRequest } from "../../../record/verifications.ts";
 import { isCurrent, type ReadRecord } from "../../../render/read-record.ts";
 import type { KnownState } from "../../../render/read-sorts.ts";
 
@@ -21,6 +23,7 @@ export interface PassInputs extends RenderInputs {
   /** The instance's children and its generated Secret. Only their versions count, so they may be packed. */
   readonly objects: readonly KubernetesObject[];
   readonly watchFailure: string | undefined;
+  readonly request?: VerificationRequest | undefined;
 }
 
 /** Remembers what the last pass has seen and written. While that stays the same, another pass would do nothing. */
@@ -56,6 +59,7 @@ function fingerprintOf(inputs: PassInputs): string {
   const key = keyOf(inputs, inputs.objects);
   return hashOf(
     formatJson([key, labels, annotations, deletionTimestamp, finalizers, inputs.watchFailure ?? "", status]),
+    JSON.stringify(inputs.request ?? ""),
   );
 }
 

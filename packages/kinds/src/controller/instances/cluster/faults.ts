@@ -31,6 +31,11 @@ export function isRefusal(error: unknown): error is ApiStatusError {
   return hasStatusCode(error, 400, 403, 422);
 }
 
+/** For `catch`: ignores a refusal, and rejects with any other error. */
+export function unlessRefused(error: unknown): undefined {
+  if (!isRefusal(error)) throw error;
+}
+
 /** For `catch`: answers a missing right with `fallback`, and rejects with any other error. */
 export function ifForbidden<Result>(fallback: () => Result | Promise<Result>): (error: unknown) => Promise<Result> {
   return async (error) => (hasStatusCode(error, 403) ? fallback() : Promise.reject(error));

@@ -30,7 +30,7 @@ import {
   runsToEnd,
 } from "@slipway/objects/facts";
 import { adoptionPatch } from "../../../record/adoption-marks.ts";
-import { formatRun, runAnnotation, runOf } from "../../../record/hook-run.ts";
+import { formatRun, isOfVerification, runAnnotation, runOf } from "../../../record/hook-run.ts";
 import { isForeignTo, isManagedBy } from "../../../record/owners.ts";
 import { ChildReadiness } from "../apply/child-readiness.ts";
 import { creatingOnly } from "../cluster/create-only.ts";
@@ -99,8 +99,8 @@ export class HookObjects {
   /** The wait for a Job or Pod that is still at work. Killing a migration halfway may lose data, and so may a second one beside it. */
   async findRunning({ key }: Target): Promise<Wait | undefined> {
     for (const live of new Set([...this.started, this.#live.get(key)])) {
-      const wait = live && (await waitForPredecessor(live, this.#context));
-      if (wait !== undefined) return wait;
+      const wait = live && !isOfVerification(live) && (await waitForPredecessor(live, this.#context));
+      if (wait) return wait;
     }
     return undefined;
   }

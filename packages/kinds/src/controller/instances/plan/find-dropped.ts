@@ -4,7 +4,7 @@ import { checkRevisionLimit, isKept } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectRef } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { keyOf } from "@slipway/objects/facts";
-import { isRenamed, runOf } from "../../../record/hook-run.ts";
+import { isOfVerification, isRenamed, runOf } from "../../../record/hook-run.ts";
 import { hasLabelsOf, isManagedBy } from "../../../record/owners.ts";
 import { mayVary } from "../../../render/read-record.ts";
 import { claimKind } from "../cache/resources.ts";
@@ -36,7 +36,7 @@ export async function findDropped(
   const wanted = new Set(targets.map(({ key }) => key));
   const hookKeys = new Set(hooks.map(({ key }) => key));
   const children = cached
-    .filter((live) => hasLabelsOf(parent, live) && isManagedBy(parent, live))
+    .filter((live) => hasLabelsOf(parent, live) && isManagedBy(parent, live) && !isOfVerification(live))
     .filter((live) => live.metadata.deletionTimestamp === undefined && !hookKeys.has(keyOf(live)) && !isRenamed(live));
   const bodies = targets.map(({ body }) => body);
   let byRevision = 0;

@@ -1,5 +1,6 @@
 /** Takes the marks of `action` off a render, so that adding one changes neither a child nor a hook. */
 
+import type { Target } from "@slipway/deploy";
 import { byCodeUnit, type Compiled, createValue, type KubernetesObject } from "@slipway/objects";
 import { isHook, isInstance } from "@slipway/objects/facts";
 import type { RunningKind } from "../cache/running-kind.ts";
@@ -43,6 +44,13 @@ export async function takeActionMarks(
     copy.dependsOn = child.dependsOn?.map((other) => copies.get(other) ?? other);
   }
   return { children: [...copies.values()], actionMarks: [...marks.values()] };
+}
+
+export function isMarkOf(
+  { component, body: { kind, metadata } }: ActionMark,
+  { construct = component, ref }: Target,
+): boolean {
+  return construct === component && ref.kind === kind && ref.name === (metadata.name || ref.name);
 }
 
 export function actionsIn(marks: readonly ActionMark[] = []): readonly string[] {

@@ -127,6 +127,7 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
     followsAny: true,
     says: (it) => [`${nameOf(it)} reports ${it.type}=${it.status}`, it.cause, it.message].filter(Boolean).join(": "),
   },
+  VerificationFailed: { rises: true, says: (it) => `The last run of ${it.name} has failed: ${it.message}` },
   DuplicateValue: {
     rises: true,
     says: (it) =>

@@ -1,0 +1,50 @@
+import { ApiObject, type ApiObjectProps, Chart } from "@slipway/core";
+import { testsAmong } from "../guest/chart-tests.ts";
+import { type AnyConstruct, currentRender } from "../guest/render-state.ts";
+import { markAction } from "./mark-action.ts";
+
+/**
+ * Makes a Job a verification, which tries the instance as a user would. A release runs it before and after it changes the instance's
+ * tree, and stops if it passed before and fails afterwards. It runs many times, so it must leave nothing behind.
+ *
+ * @example
+ * verify(new Job(chart, "request", …)); // by hand: slipway kinds run site/shop verify
+ * verify(redis); // the tests of an imported Helm chart
+ */
+export function verify(job: Chart["node"]["root"]): void {
+  if (job?.node === undefined) throw new Error("verify takes a construct, such as verify(job).");
+  for (const object of testsOf(job) ?? [jobOf(job)]) markAction(object, `verify.${nameOf(job)}`);
+}
+
+function jobOf(construct: AnyConstruct): ApiObject {
+  const object = ApiObject.of(construct);
+  if (object.apiGroup === "batch" && object.kind === "Job") return object;
+  throw new Error(`verify cannot take ${object.kind}/${object.name}. Give it a Job, or a Helm chart with tests.`);
+}
+
+/** Adds the tests of a Helm chart to its construct. Returns `undefined` for any other construct. */
+function testsOf(construct: AnyConstruct): readonly ApiObject[] | undefined {
+  const release = currentRender("verify").charts.get(construct.node.path)?.();
+  if (release === undefined) return undefined;
+  const tests = testsAmong(release.objects, release.releaseName);
+  if (!tests.some(({ kind }) => kind === "Job"))
+    throw new Error(
+      `the chart "${construct.node.id}" has no tests with these values. Switch them on, or give verify a Job.`,
+    );
+  return tests.map(({ metadata, ...rest }) => {
+    const props = { ...rest, metadata: { ...metadata, namespace: metadata.namespace || release.namespace } };
+    return new ApiObject(
+      construct,
+      `${metadata.name}-${rest.kind.toLowerCase()}-test`,
+      props as unknown as ApiObjectProps,
+    ); // helm's output is plain JSON
+  });
+}
+
+/** A release compares the results of many instances, so the name is the construct's path without the name of the instance. */
+function nameOf(job: AnyConstruct): string {
+  const words = (text: string): string => `-${text}-`.toLowerCase().replace(/[^a-z0-9]+/g, "-");
+  const path = job.node.path.slice(Chart.of(job).node.path.length);
+  const name = words(path).replace(words(currentRender("verify").name), "-");
+  return name.slice(-50).replace(/^-|-$/g, "") || "job";
+}

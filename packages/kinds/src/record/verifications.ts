@@ -1,0 +1,84 @@
+/**
+ * What a release asks of an instance's verifications, and what the instance answers in `status.reconciled.actions.verifications`.
+ * A tenant can write the annotation with the runs of actions, so the results that a release goes by are only in the status.
+ */
+import { type KubernetesObject, objectsAt } from "@slipway/objects";
+import { hashOf } from "../definition/hash.ts";
+
+/** The state of the tree that a run is about. */
+export type Subject = {
+  /** The revisions that the tree runs, sorted and separated by commas. */
+  readonly revisions: string;
+  /** The uid and the generation of its root. */
+  readonly spec: string;
+  /** Before a move: the revisions that it is about to take. */
+  readonly target?: readonly string[] | undefined;
+  /** After a move: whether a tenant has edited it since. */
+  readonly isEdited?: boolean | undefined;
+};
+
+export interface VerificationRequest {
+  readonly when: "before" | "after";
+  readonly subject: Subject;
+  /** Those that the instance's revision lacks run in the form of the latest one. */
+  readonly names: readonly string[];
+  /** An earlier result is too old. In milliseconds since 1970. */
+  readonly sinceMs: number;
+}
+
+export type Result = Subject & {
+  /** Absent if it has passed. */
+  readonly failure?: string | undefined;
+  readonly endMs: number;
+};
+
+export type Verification = {
+  /** That of its action, such as `verify.request`. */
+  readonly name: string;
+  /** A hash of its objects. It is absent if the instance's revision does not have the verification. */
+  readonly form?: string | undefined;
+  readonly before?: Result | undefined;
+  readonly after?: Result | undefined;
+  /** Why the last run has had no result, and when it is repeated. */
+  readonly postponed?: { readonly why: string; readonly untilMs: number } | undefined;
+};
+
+export function verificationsOf(instance: KubernetesObject): readonly Verification[] {
+  return objectsAt(instance, "status", "reconciled", "actions", "verifications") as readonly Verification[]; // only the controller writes them
+}
+
+/** The stored result that answers a request, if there is one. */
+export function answerTo(
+  { when, subject, sinceMs }: Omit<VerificationRequest, "names">,
+  verification: Verification | undefined,
+): Result | undefined {
+  const result = verification?.[when];
+  if (result?.revisions !== subject.revisions || result.endMs < sinceMs) return undefined;
+  if (when === "before") return idOfSubject(result) === idOfSubject(subject) ? result : undefined;
+  // An edit takes back neither a pass nor a failure of the revision, but it may mend an earlier edit.
+  return result.failure !== undefined && result.isEdited && result.spec !== subject.spec ? undefined : result;
+}
+
+export function idOfSubject({ revisions, spec, target = [] }: Subject): string {
+  return hashOf(revisions, spec, ...target).slice(0, 10);
+}
+
+/** The names that a request has yet to run. */
+export function unanswered(request: VerificationRequest, all: readonly Verification[] = []): readonly string[] {
+  return request.names.filter((name) => {
+    const verification = all.find((each) => each.name === name);
+    return verification?.postponed !== undefined || answerTo(request, verification) === undefined;
+  });
+}
+
+/** A run before a move voids the result after an earlier one, unless that is a pass which another release may still count on. */
+export function withResult(
+  verification: Verification,
+  when: VerificationRequest["when"],
+  result: Result,
+): Verification {
+  const { name, form, before, after } = verification;
+  if (when === "after") return { name, form, before, after: result };
+  const stands = after?.revisions === result.revisions && after.failure === undefined;
+  return { name, form, before: result, after: stands ? after : undefined };
+}
