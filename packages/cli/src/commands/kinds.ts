@@ -79,7 +79,7 @@ export const kindsCommand: CliCommand = {
     addClusterFlags(kinds.command("run"))
       .description("Run an action of an instance once, and wait for its result.")
       .argument("<kind/name>", "the instance, such as site/shop")
-      .argument("<action>", "the action, such as backup")
+      .argument("<action>", "the action, such as backup; verify runs all verifications, also those of nested instances")
       .option("-n, --namespace <name>", "the namespace of the instance (default: the context's namespace)")
       .option("--no-wait", "do not wait for the result")
       .option("--timeout <duration>", "how long to wait, in seconds or with a unit, such as 5m", parseSeconds, 600)

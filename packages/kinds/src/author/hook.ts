@@ -10,7 +10,7 @@ type HookEvent = (typeof hookEvents)[number];
  *
  * @example
  * hook(seed, "post-install"); // once in an instance's life
- * hook(smoke, "post-install", "post-upgrade"); // a wave passes only if this Job does
+ * hook(migration, "pre-install", "pre-upgrade");
  * hook(backup, "pre-delete");
  */
 export function hook(object: Chart["node"]["root"], ...events: readonly [HookEvent, ...HookEvent[]]): void {
