@@ -25,6 +25,8 @@ export type ReleaseRecord = {
   /** The kind that retires a field, with whose next revision this one goes out. */
   readonly retiring?: string | undefined;
 
+  /** The kinds that this one nests. One that `creates` has lost stays while such children exist. */
+  readonly nests?: readonly string[] | undefined;
   /** The nested kinds whose releases were under way when this one began, and still are. */
   readonly follows?: readonly string[] | undefined;
   /** The withdrawn revisions of other kinds that halt this one until `resume`. */

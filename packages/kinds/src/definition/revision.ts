@@ -1,10 +1,13 @@
 import type { KindCode } from "./kind-definition.ts";
+import type { Rights } from "./rights.ts";
 
 /** One version of a kind's code. It is stored as a ControllerRevision. */
 export interface Revision {
   /** `webapps-3f9c0a17be`, from a hash of the code. */
   readonly name: string;
   readonly code: KindCode;
+  /** What its definition listed. Only a stored revision has them, and only the present definition grants any. */
+  readonly rights?: Rights | undefined;
 }
 
 /** How many revisions are always kept. Older ones stay only while they are in use. */

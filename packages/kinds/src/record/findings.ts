@@ -12,6 +12,8 @@ export type Finding = Circumstances &
     | Found<"Deleting" | "Waiting" | "KindNotServed" | "ValueNeeded" | "ChildFailed" | "ChildNotReady", "message">
     | Found<"HookRefused" | "HookRunning" | "DeleteHookRunning", "event" | "message">
     | Found<"HookFailed", "event" | "message" | "retry">
+    | Found<"RightDropped", "message">
+    | Found<"RightLost">
     | Found<"Collecting">
     | Found<"ChildrenNotHeld", "message">
     | Found<"DeleteHooksNotRendered", "events" | "message" | "skip">

@@ -14,8 +14,9 @@ import {
   SlipwayError,
 } from "@slipway/objects";
 import type { KindSpec } from "../definition/kind-definition.ts";
+import { hasRight, type Right, type Rights } from "../definition/rights.ts";
 import type { ResourceScope, Selection } from "./object-source.ts";
-import { RenderFailure } from "./render-failure.ts";
+import { RenderFailure, RightsDropped } from "./render-failure.ts";
 import type { Lookup } from "./renderer.ts";
 
 /** As many as a render may have children. */
@@ -24,6 +25,8 @@ const MAX_LISTED = 1000;
 export interface ReadBounds extends Pick<KindSpec, "reads" | "fixedReads" | "clusterReads"> {
   /** That of the instance; `""` if it is cluster-scoped. */
   readonly namespace: string;
+  /** What the code was published with. @default the same */
+  readonly declared?: Rights | undefined;
 }
 
 export function describeLookup({ resource, name, selector }: Lookup): string {
@@ -38,6 +41,7 @@ export function describeLookup({ resource, name, selector }: Lookup): string {
  */
 export function selectionOf(lookup: Lookup, scope: ResourceScope, bounds: ReadBounds): Selection {
   const call = describeLookup(lookup);
+  const meant = placeAsDeclared(lookup, scope !== "Cluster", bounds);
   if (!isDeclared(lookup, bounds)) throw new RenderFailure("NotAllowed", `${call}: add the resource to reads.`);
   if (
     (lookup.name === "" && lookup.selector === undefined) ||
@@ -46,7 +50,7 @@ export function selectionOf(lookup: Lookup, scope: ResourceScope, bounds: ReadBo
     throw new RenderFailure("NotAllowed", `${call}: no object can have that name.`);
   }
   if (scope === "unserved") throw new RenderFailure("Waiting", `${call}: the cluster does not serve that resource yet`);
-  const place = placeOfLookup(lookup, scope !== "Cluster", bounds);
+  const place = meant ?? placeOfLookup(lookup, scope !== "Cluster", bounds);
   if ("refusal" in place) {
     const mayBeAllowed = scope === "unknown" && "namespace" in placeOfLookup(lookup, false, bounds);
     if (mayBeAllowed) return selectionOf(lookup, "Cluster", bounds);
@@ -55,6 +59,27 @@ export function selectionOf(lookup: Lookup, scope: ResourceScope, bounds: ReadBo
   const selector = lookup.selector === undefined ? undefined : selectorOf(lookup);
   if (typeof selector === "string") throw new RenderFailure("RenderFailed", selector);
   return { lookup, namespace: place.namespace, selector };
+}
+
+/**
+ * Where a call reads by the entries that its code was published with, so that other entries cannot send it to another namespace.
+ *
+ * @throws {RightsDropped} if it may no longer read there.
+ */
+function placeAsDeclared(
+  lookup: Lookup,
+  isNamespaced: boolean,
+  bounds: ReadBounds,
+): { readonly namespace: string } | undefined {
+  const { declared, namespace: own } = bounds;
+  if (declared === undefined) return undefined;
+  const meant = placeOfLookup(lookup, isNamespaced, { ...declared, namespace: own });
+  if ("refusal" in meant) return undefined;
+  const present = placeOfLookup({ ...lookup, ...meant }, isNamespaced, bounds);
+  if ("namespace" in present && present.namespace === meant.namespace) return meant;
+  const open: Right = { setting: "reads", resource: lookup.resource };
+  if (hasRight(declared, { ...open, ...meant })) throw new RightsDropped([{ ...open, ...meant }]);
+  throw new RightsDropped([isNamespaced || own === "" ? open : { ...open, scope: "Cluster" }]);
 }
 
 function isDeclared({ resource }: Lookup, { reads = [], fixedReads = [] }: ReadBounds): boolean {

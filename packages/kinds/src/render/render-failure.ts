@@ -1,4 +1,5 @@
 import { SlipwayError } from "@slipway/objects";
+import { formatRight, type Right } from "../definition/rights.ts";
 
 /** Says why a render has no result. The reason is that of the instance's conditions. */
 export class RenderFailure extends SlipwayError {
@@ -7,6 +8,20 @@ export class RenderFailure extends SlipwayError {
   constructor(reason: RenderFailure["reason"], message: string) {
     super(message, { code: "RENDER_FAILED" });
     this.reason = reason;
+  }
+}
+
+/** The code needs entries that its own definition had, and the present one lacks. */
+export class RightsDropped extends RenderFailure {
+  readonly rights: readonly Right[];
+
+  constructor(rights: readonly Right[]) {
+    const entries = rights.map((each) => `${formatRight(each)} in \`${each.setting}\``).join(" and ");
+    super(
+      "NotAllowed",
+      `its code needs ${entries}, which the kind's definition has dropped. The kind's author has to put that back.`,
+    );
+    this.rights = rights;
   }
 }
 

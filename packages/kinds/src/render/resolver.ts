@@ -81,7 +81,10 @@ export async function resolveRender(
   const input = {
     ...options.input,
     namespace: bounds.namespace,
-    fixedNamespaces: bounds.fixedReads?.map(({ namespace }) => namespace),
+    // The sandbox must not refuse a namespace that was dropped, because the code could catch that and render something else.
+    fixedNamespaces: [bounds, bounds.declared]
+      .flatMap((each) => each?.fixedReads ?? [])
+      .map(({ namespace }) => namespace),
     secrets: values,
   };
   secrets.setSubject(input.name);

@@ -135,7 +135,7 @@ function changeByMove(
     return withTree(
       isReady ? { state: "Changed", ...origin } : { state: "Recovering", stable: history.stable, ...origin },
     );
-  if (!before.isReady && tree?.was !== "Ready") return withTree({ state: "WasNotReady" });
+  if (!before.isReady && !before.hasLostRight && tree?.was !== "Ready") return withTree({ state: "WasNotReady" });
   // A revision that keeps the changes of an abandoned one answers for them. A parent also feels the status of what it nests.
   const isSame =
     isReady &&

@@ -7,7 +7,7 @@ import {
   textAt,
   textsAt,
 } from "@slipway/objects";
-import { isVerification } from "@slipway/objects/facts";
+import { isVerification, storedFindingsOf } from "@slipway/objects/facts";
 import { formatKey, instanceLabel } from "../definition/names.ts";
 import { runningActionOf } from "../record/action-record.ts";
 import { declaredHooksOf } from "../record/declared-hooks.ts";
@@ -51,6 +51,8 @@ export interface RolloutInstance {
   readonly stall?: string | undefined;
   /** Why the instance is not ready, once the controller has said so about its present spec. */
   readonly trouble?: { readonly reason: string; readonly message: string; readonly isStalled: boolean } | undefined;
+  /** Whether it is down only because the definition or the roles of its kind no longer serve its code. */
+  readonly hasLostRight?: boolean | undefined;
   /** Since when `Ready` has been false without a break. */
   readonly unreadySinceMs?: number | undefined;
   /** The id of the instance that nests it, or has done so. */
@@ -116,6 +118,7 @@ function asReported(instance: KubernetesObject): RolloutInstance {
     parentId,
     isRestoredChild:
       parentId !== undefined && (change ? change.tree?.isRestored === true : restoredRecordOf(instance) !== undefined),
+    hasLostRight: (ready?.status === "False" && hasLostRight(instance)) || undefined,
     stall: stall && `${stall.reason}: ${stall.message}`,
     trouble: cause && {
       reason: textAt(cause, "reason"),
@@ -130,6 +133,10 @@ function postUpgradeHooksOf(instance: KubernetesObject): readonly string[] | und
     ({ events, actions }) => events.includes("post-upgrade") && !actions.some(isVerification),
   );
   return hooks.length === 0 ? undefined : hooks.map(({ kind, name }) => `${kind}/${name}`);
+}
+
+export function hasLostRight(instance: KubernetesObject): boolean {
+  return storedFindingsOf(instance).some(({ reason }) => reason === "RightLost");
 }
 
 function dependenciesOf(instance: KubernetesObject): readonly string[] | undefined {

@@ -1,4 +1,6 @@
 /** Which kinds are linked by nesting. */
+
+import { statusOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 
 export function nameOf({ metadata }: KindDefinition): string {
@@ -7,7 +9,14 @@ export function nameOf({ metadata }: KindDefinition): string {
 
 /** Whether the instances of `outer` may have those of `inner` as children. */
 export function nests(outer: KindDefinition, inner: KindDefinition): boolean {
-  return outer.spec.creates.includes(nameOf(inner));
+  return childResourcesOf(outer).includes(nameOf(inner));
+}
+
+/** A kind that a sync has dropped from `creates` stays among them while its instances are still nested. */
+export function childResourcesOf(definition: KindDefinition): readonly string[] {
+  const { creates } = definition.spec;
+  const dropped = statusOf(definition).rollout?.release?.nests?.filter((name) => !creates.includes(name));
+  return dropped?.length ? [...creates, ...dropped] : creates;
 }
 
 /** The kinds that a kind nests, at any depth. */

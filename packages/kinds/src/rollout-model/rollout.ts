@@ -66,6 +66,7 @@ export function firstStatus(
       format: releaseRecordFormat,
       revisions: [...others, revision],
       isReturn,
+      nests: release?.nests,
       isArriving: stable !== undefined || undefined,
       stableWith: replaced && wasStable ? firstReleaseOf(replaced) : release?.stableWith,
       digest: release?.digest,

@@ -3,7 +3,7 @@
 import type { RevisionChange } from "../record/revision-change.ts";
 import { hasUnprovenChange, isUnproven } from "../rollout-model/blame.ts";
 import { reachable } from "../rollout-model/links.ts";
-import { hasMoved, isDown, type Member, type Tree } from "./trees.ts";
+import { hasMoved, isAiling, isDown, type Member, type Tree } from "./trees.ts";
 import { ranBefore, regressionsOf, type Verifier } from "./verifiers.ts";
 
 /** Only a tenant's edit of the root counts as an edit. A parent edits its children for many reasons, such as its own revision. */
@@ -63,7 +63,7 @@ export function findRegression(member: Member): Verifier | undefined {
 /** Whether a member's move has taken down one of its judges, or has made a verification fail. */
 function hasDoneHarm(member: Member): boolean {
   if (member.leftOut !== undefined) return false;
-  return (judgesOf(member).some(isDown) && isOnTrial(member)) || findRegression(member) !== undefined;
+  return (judgesOf(member).some(isAiling) && isOnTrial(member)) || findRegression(member) !== undefined;
 }
 
 /** Whether the latest revision of a member has done harm that nobody has excused. */

@@ -16,7 +16,7 @@ import { isUnderWay, type Kind } from "./kind.ts";
 import type { Release } from "./release.ts";
 import { stageOf } from "./settings.ts";
 import { type Gate, gatesOf, type Target, targetOf, targetWith } from "./target.ts";
-import { comesAfter, hasMoved, isDown, type Member, membersWhere, type Tree } from "./trees.ts";
+import { comesAfter, hasMoved, isAiling, isDown, type Member, membersWhere, type Tree, unservedIn } from "./trees.ts";
 import { isPassed, type Trial, trialAfter, trialBefore } from "./trial.ts";
 import { regressionsOf, type Verifier } from "./verifiers.ts";
 
@@ -180,7 +180,10 @@ function behind(placed: Placed, release: Release): Behind | undefined {
   if (!target.isUrgent && members.some((each) => isDown(each) && isFailing(each))) return undefined;
   const breaker = findBreaker(tree)?.kind;
   const isOwn = breaker !== undefined && release.members.includes(breaker);
-  const health = isOwn ? "broken" : breaker !== undefined || tree.some(isDown) ? "down" : "ready";
+  // A member whose code is no longer served is watched like a ready one, if this turn replaces that code.
+  const staysDown = (each: Member): boolean =>
+    isAiling(each) || unservedIn(each).some((one) => !target.lagging.includes(one));
+  const health = isOwn ? "broken" : breaker !== undefined || tree.some(staysDown) ? "down" : "ready";
   const trial = trialBefore(tree, target, release);
   const gates = gatesOf(tree, target, release);
   // As with a window, neither haste nor a stalled tree waits for a run that has had no result.

@@ -7,7 +7,7 @@ import { findUndone } from "./halts.ts";
 import { isPaused, isStopped, isUnderWay, type Kind } from "./kind.ts";
 import type { Release } from "./release.ts";
 import { type AwaitedApproval, approvalsAwaitedBy } from "./settings.ts";
-import { lags, type Member, membersWhere, type Tree } from "./trees.ts";
+import { lags, type Member, membersWhere, type Tree, unservedIn } from "./trees.ts";
 import type { Verifier } from "./verifiers.ts";
 
 export interface Target {
@@ -87,7 +87,8 @@ export function gatesOf(tree: Tree, { lagging }: Target, release: Release): read
   // A stalled tree ignores its window, because the release may be what it lacks.
   const [{ kind, instance }] = tree;
   const isClosed = !release.settings.isHurried && kind.calendar.windowOf(instance.namespace).state !== "open";
-  if (isClosed && tree.every((each) => each.instance.stall === undefined)) gates.push({ is: "window" });
+  if (isClosed && tree.every((each) => each.instance.stall === undefined || unservedIn(each).length > 0))
+    gates.push({ is: "window" });
 
   const action = findAction(tree);
   if (action !== undefined) gates.push({ is: "action", action });

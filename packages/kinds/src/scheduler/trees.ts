@@ -132,6 +132,20 @@ export function isDown({ instance }: Member): boolean {
   return instance.isActive && !instance.isReady;
 }
 
+/** The members whose code the definitions no longer serve, if `member` is down for no other reason. */
+export function unservedIn(member: Member): readonly Member[] {
+  const { instance, kind, children } = member;
+  if (!isDown(member)) return [];
+  if (instance.hasLostRight && (instance.revision !== kind.latest || kind.refusal !== undefined)) return [member];
+  const below = children.filter(isDown).map(unservedIn);
+  return below.every((some) => some.length > 0) ? below.flat() : [];
+}
+
+/** A member that has only lost a right still runs its children, so it needs no fix. */
+export function isAiling(member: Member): boolean {
+  return isDown(member) && unservedIn(member).length === 0;
+}
+
 /** Whether `later` nests `earlier`, or depends on it. A parent records the dependencies of its children by their kinds. */
 export function comesAfter(later: Member, earlier: Member): boolean {
   if (earlier.ancestors.includes(later)) return true;

@@ -150,7 +150,7 @@ function widen(next: readonly Member[], { health }: Turn): readonly Member[] {
 
 /** Whether the revision changes a member that works, or has to work again. */
 function isAtRisk(member: Member, health: Turn["health"]): boolean {
-  return (health !== "down" || member.instance.isReady) && isAffected(member);
+  return (health !== "down" || member.instance.isReady || member.instance.hasLostRight === true) && isAffected(member);
 }
 
 function kindsAmong(members: readonly Member[]): readonly Kind[] {

@@ -13,21 +13,23 @@ import { findStageProblems } from "../../definition/stage-problems.ts";
 import { stateOf } from "../../rollout-model/reported-state.ts";
 import { faultOf } from "../instances/cluster/faults.ts";
 import { readinessRulesOf } from "../instances/render/ready-when.ts";
-import { saveRevision } from "../rollouts/revisions.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
+import { type RevisionUse, withKeptStatus } from "./kept-status.ts";
 import type { DefinitionOutcome } from "./report-definition.ts";
 
 /** On a CRD: a hash of what the controller has applied, so that a restart writes nothing. */
 const appliedAnnotation = "slipway/applied";
 
 /**
- * Checks a definition, and brings its CRD and its stored revision up to date.
+ * Checks a definition, and brings its CRD up to date.
  *
+ * @param running the revisions that instances run, once all have been read
  * @returns what keeps it from being accepted, if anything does
  */
 export async function acceptDefinition(
   definition: KindDefinition,
   revision: Revision,
+  running: RevisionUse["running"],
   cluster: CachedClient,
 ): Promise<DefinitionOutcome | undefined> {
   const { metadata, spec } = definition;
@@ -57,9 +59,7 @@ export async function acceptDefinition(
   const isNew = textAt(definition, "status", "revision") !== revision.name;
   const cycle = isNew ? findCycle(definition, cluster.objects(kindDefinitionKind).all()) : undefined;
   if (cycle !== undefined) return stalled("InvalidDefinition", cycle);
-  const blocker = await applyCrd(definition, cluster);
-  if (blocker === undefined) await saveRevision(revision, definition, cluster);
-  return blocker;
+  return applyCrd(definition, { own: revision.name, running }, cluster);
 }
 
 /** Whether an earlier pass has accepted this generation of the definition. */
@@ -69,16 +69,18 @@ function isAccepted(definition: KindDefinition): boolean {
 }
 
 async function applyCrd(
-  { metadata, spec }: KindDefinition,
+  definition: KindDefinition,
+  use: RevisionUse,
   cluster: CachedClient,
 ): Promise<DefinitionOutcome | undefined> {
   const { client, signal } = cluster;
-  const name = metadata.name ?? "";
+  const name = definition.metadata.name ?? "";
   const crds = cluster.objects(customResourceDefinitions);
   let crd = crds.get("", name) ?? (await client.get({ ...customResourceDefinitions, namespace: "", name }, { signal }));
   const taken = findTakenCrd(crd);
   if (taken !== undefined) return stalled("NotOwned", taken);
   if (crd?.metadata.deletionTimestamp !== undefined) return reconciling("Waiting", `the CRD ${name} is being deleted`);
+  const spec = withKeptStatus(definition, use, crd, cluster);
   const hash = hashOf(formatJson(instanceCrd(spec)));
   if (crd?.metadata.annotations?.[appliedAnnotation] !== hash) {
     if (crd !== undefined && changesSchema(spec, crd)) {

@@ -5,11 +5,13 @@ import { statusOf } from "../../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import type { ReconcileOutcome } from "../../definition/outcome.ts";
 import { comesEarly } from "../../scheduler/arrival.ts";
-import { revisionOf, storedRevisions } from "../rollouts/revisions.ts";
+import { revisionOf, saveRevision, storedRevisions } from "../rollouts/revisions.ts";
 import { acceptDefinition } from "./accept-definition.ts";
 import { dropFormerFields } from "./change-of-publisher.ts";
 import { protectDefinition, releaseDefinition } from "./delete-definition.ts";
+import { findDroppedRights } from "./dropped-rights.ts";
 import { type KindRunner, type KindRunners, needsDiscovery } from "./kind-runners.ts";
+import { noteDeclared } from "./note-declared.ts";
 import type { DefinitionOutcome } from "./report-definition.ts";
 import { recoverDefinition } from "./restore-definition.ts";
 import type { RetainedRights } from "./retain-rights.ts";
@@ -20,6 +22,10 @@ export interface Admission {
   readonly accepted: KindDefinition;
   /** The latest accepted revision; `""` if there is none. */
   readonly latest: string;
+  /** The revision of the definition's code, accepted or not. */
+  readonly published: string;
+  /** `false` until it is known whether instances need an entry that the definition has dropped. Nobody moves meanwhile. */
+  readonly isJudged: boolean;
   /** Whether newer code waits for the rest of its release, while `latest` is moving trees. */
   readonly isEarly: boolean;
   /** What keeps the definition from being accepted. Its instances run on meanwhile. */
@@ -50,11 +56,21 @@ export async function admitDefinition(
   const deletion = deletionTimestamp === undefined ? undefined : await release(stored, cluster, runners.get(name));
   if (deletionTimestamp !== undefined && deletion === undefined) return void (await rights.release(stored));
   const revision = await revisionOf(stored, stored, storedRevisions(name, cluster));
-  const blocker = deletion?.state === "stalled" ? deletion : await acceptDefinition(stored, revision, cluster);
+  const instances = runners.get(name)?.controller.kind.instances;
+  const running = instances?.isComplete ? instances.revisions.inUse() : undefined;
+  const refusal = deletion?.state === "stalled" ? deletion : await acceptDefinition(stored, revision, running, cluster);
   const status = statusOf(stored);
+  const hasSameCode = refusal === undefined && revision.name === status.revision;
+  if (hasSameCode) await noteDeclared(stored, revision.name, cluster);
+  const verdict = await findDroppedRights(stored, revision.name, cluster, async () =>
+    refusal === undefined && status.revision ? (await runners.run(stored, stored))?.controller.kind : undefined,
+  );
+  const [blocker, isJudged] = [refusal ?? verdict?.blocker, verdict !== undefined];
+  const isAccepted = blocker === undefined && isJudged;
+  if (isAccepted || hasSameCode) await saveRevision(revision, stored, cluster);
   const all = cluster.objects(kindDefinitionKind).all() as readonly KindDefinition[]; // by their CRD
   const isEarly = revision.name !== status.revision && comesEarly(stored, all);
-  const latest = blocker === undefined && !isEarly ? revision.name : (status.revision ?? "");
+  const latest = isAccepted && !isEarly ? revision.name : (status.revision ?? "");
   const accepted = { ...stored, status: { ...status, ...(latest !== "" && { revision: latest }) } };
   const runner = latest === "" ? undefined : await runners.run(accepted, stored);
   const kind = runner?.controller.kind;
@@ -69,6 +85,8 @@ export async function admitDefinition(
     stored,
     accepted,
     latest,
+    published: revision.name,
+    isJudged,
     isEarly,
     blocker,
     deletion,

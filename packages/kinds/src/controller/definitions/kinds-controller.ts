@@ -14,6 +14,7 @@ import { forgetRevisions, loadRevisions } from "../rollouts/revisions.ts";
 import { findTransition } from "../transition.ts";
 import { type Admission, admitDefinition } from "./admit-definition.ts";
 import { withDeletion } from "./delete-definition.ts";
+import { findDroppedRights, withNeeds, withNested } from "./dropped-rights.ts";
 import { type KindRunner, KindRunners, type KindStatistics, type KindsControllerOptions } from "./kind-runners.ts";
 import { LinkedQueue } from "./linked-queue.ts";
 import {
@@ -154,11 +155,11 @@ export class KindsController implements AsyncDisposable {
     const participants = new Map<string, Participant>();
     let unread = hasFailed ? reconciling("Waiting", "reading the definitions of the linked kinds") : undefined;
     for (const admission of admissions) {
-      const { accepted: definition, blocker, runner } = admission;
+      const { accepted: definition, blocker, runner, isJudged } = admission;
       const kind = runner?.controller.kind;
       const isLoading =
         kind !== undefined &&
-        (kind.isForbidden ? !kind.instances.isComplete : !kind.isComplete || kind.failure !== undefined);
+        (kind.isForbidden ? !kind.instances.isComplete : !isJudged || !kind.isComplete || kind.failure !== undefined);
       if (isLoading || blocker?.state === "reconciling") {
         const { message } = blocker?.state === "reconciling" ? blocker : describeWatches(kind);
         const { kind: name } = definition.spec;
@@ -181,16 +182,21 @@ export class KindsController implements AsyncDisposable {
 
   /** Stores what a pass has found out about one definition, and lets its instances follow. */
   async #store(admission: Admission, step: StepResult | undefined, linked: readonly Admission[]): Promise<void> {
-    const { stored, accepted, latest, blocker, deletion, runner } = admission;
+    const { stored, accepted, latest, published, blocker, deletion, runner } = admission;
     const [name, kind] = [nameOf(stored), runner?.controller.kind];
-    const isRead = kind?.isComplete === true && kind.failure === undefined;
-    const outcome = blocker ?? (isRead ? step?.outcome : undefined) ?? describeWatches(kind);
+    // Instances may have moved since the admission.
+    const { needs } = (await findDroppedRights(accepted, published, this.#cluster, async () => kind)) ?? {};
+    const isRead = needs !== undefined && kind?.isComplete === true && kind.failure === undefined;
+    const outcome = blocker ?? withNeeds((isRead ? step?.outcome : undefined) ?? describeWatches(kind), needs);
     const status = {
       ...statusOf(accepted),
       ...(isRead && kind.instances.revisions.counts(latest)),
       ...(isRead && step?.status),
     };
-    const report = { outcome: withDeletion(outcome, deletion), status };
+    const report = {
+      outcome: withDeletion(outcome, deletion),
+      status: withNested(status, stored, this.#definitions(), needs),
+    };
     const waits = this.#isJustReported(name) && changesOnlyCounts(stored, report);
     if (waits) this.#countLater(name);
     const written = waits ? stored : await this.#report(admission, report, runner);
@@ -202,6 +208,7 @@ export class KindsController implements AsyncDisposable {
         written,
         runner,
         linked.map((each) => each.accepted),
+        needs?.length === 0,
       );
   }
 
@@ -230,6 +237,7 @@ export class KindsController implements AsyncDisposable {
     definition: KindDefinition,
     { controller: { kind }, records }: KindRunner,
     linked: readonly KindDefinition[],
+    isServed: boolean,
   ): Promise<void> {
     if (!kind.instances.isComplete || statusOf(definition).rollout === undefined) return;
     const running = kind.instances.revisions.inUse();
@@ -238,6 +246,7 @@ export class KindsController implements AsyncDisposable {
     const hold = [definition, ...outer].flatMap(({ spec }) => spec.rollout?.hold ?? []);
     const record = records.get(definition, stable, hold, this.#cluster.host.now());
     await saveRolloutRecord(definition, record, this.#cluster);
+    if (!isServed) return; // only an old revision may still show that an entry was dropped
     const recorded = record.instances.map(({ revision }) => revision);
     const beside = Object.values(statusOf(definition).rollout?.release?.beside ?? {});
     await forgetRevisions(kind.name, new Set([...running, ...beside, ...recorded, latest, stable]), this.#cluster);

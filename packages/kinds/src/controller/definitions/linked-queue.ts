@@ -1,6 +1,6 @@
 import { type ControllerHost, WorkQueue } from "@slipway/controller";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
-import { linkKinds, nameOf } from "../../rollout-model/links.ts";
+import { childResourcesOf, linkKinds, nameOf } from "../../rollout-model/links.ts";
 
 interface LinkedQueueOptions {
   readonly host: ControllerHost;
@@ -42,7 +42,7 @@ export class LinkedQueue {
 
   /** Queues a definition that has changed or is gone, with all whose links that may have changed. */
   noteDefinition(name: string, definition: KindDefinition | undefined): void {
-    const [creates, before] = [definition?.spec.creates.join(), this.#linked.get(name) ?? []];
+    const [creates, before] = [definition && childResourcesOf(definition).join(), this.#linked.get(name) ?? []];
     this.add(name);
     if (creates === this.#creates.get(name)) return;
     if (creates === undefined) this.#creates.delete(name);

@@ -1,9 +1,8 @@
 import { customResourceDefinitions } from "@slipway/controller/kinds";
-import { readingOnce, refOfChild } from "@slipway/deploy/engine";
+import { readingOnce } from "@slipway/deploy/engine";
 import {
   type ApiResource,
   ApiStatusError,
-  formatReference,
   jsonEquals,
   type KubeClient,
   type KubernetesObject,
@@ -16,11 +15,9 @@ import {
   textAt,
 } from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
-import { groupBy } from "@slipway/objects/facts";
 import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import { servedBy } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
-import { listSome } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { accounts, hasRightsFinalizer } from "../../definition/rights-finalizer.ts";
 import { findStageProblems } from "../../definition/stage-problems.ts";
@@ -31,7 +28,6 @@ import type { Renderer } from "../../render/renderer.ts";
 import { withdrawnMessage } from "../../rollout-model/describe.ts";
 import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
 import { commandTargetOf, isLagging } from "../../rollout-model/rollout.ts";
-import { resourceNameOf } from "../instances/cache/resources.ts";
 import { withComingClasses } from "../rollouts/check-classes.ts";
 import type { InstancePreview } from "../rollouts/preview.ts";
 import { previewInstances } from "../rollouts/preview-instances.ts";
@@ -41,6 +37,7 @@ import { ChartRequests } from "./chart-requests.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
 import { type FormerUse, findFormerUses } from "./former-uses.ts";
 import { openKind } from "./open-kind.ts";
+import { previewRights } from "./preview-rights.ts";
 import { findLeftOut, type Schedule } from "./preview-schedule.ts";
 import { PublishedKinds, stateAfterPublishing } from "./published-kinds.ts";
 import { afterChanges, withUnpublishedSchemas } from "./unpublished-schemas.ts";
@@ -50,6 +47,8 @@ export interface KindPreview {
   readonly revision: string;
   /** Why the definition must not be published. Failures of single instances are not among them. */
   readonly refusals: readonly string[];
+  /** What the definition takes from running code, where that does not forbid publishing it. @default nothing */
+  readonly warnings?: readonly string[] | undefined;
   /** The number of instances, including those that are held or run this revision already. */
   readonly total: number;
   /** The instances that would move to the revision. */
@@ -98,7 +97,7 @@ export async function previewKind(
   }: PreviewOptions = {},
 ): Promise<KindPreview> {
   const name = definition.metadata.name ?? "";
-  const checked = await checkDefinition(definition, client, { signal, released, outer, lister });
+  const checked = await checkDefinition(definition, client, renderer, { signal, released, outer, lister });
   const { preview, revision, lagging, definitions, present, crd, kinds } = checked;
   if (crd === undefined || preview.refusals.length > 0 || lagging.length === 0) return { ...preview, moving: [] };
 
@@ -126,11 +125,7 @@ export async function previewKind(
     addRunningSecrets: running && runningSecrets(present as KindDefinition, running, kind),
     patienceMs: { outage: 20_000, authorization: 3_000 },
     onProgress,
-  }).catch((cause: unknown) => {
-    throw ApiStatusError.isApiStatusError(cause)
-      ? new SlipwayError(`${name}: ${cause.message}`, { code: "READ_FAILED" })
-      : cause;
-  });
+  }).catch(asReadFailure(name));
   const ignoredValues = await charts.findIgnored(running?.code);
   const { revision: latest = "", completedRevisions = [] } = statusOf(present);
   const isUnfinished =
@@ -151,6 +146,14 @@ export async function previewKind(
   };
 }
 
+function asReadFailure(name: string): (cause: unknown) => never {
+  return (cause) => {
+    throw ApiStatusError.isApiStatusError(cause)
+      ? new SlipwayError(`${name}: ${cause.message}`, { code: "READ_FAILED" })
+      : cause;
+  };
+}
+
 /** The verdict on a definition as a whole, and what the cluster has of its kind. */
 interface CheckedDefinition {
   readonly preview: Omit<KindPreview, "moving">;
@@ -167,6 +170,7 @@ interface CheckedDefinition {
 async function checkDefinition(
   definition: KindDefinition,
   client: KubeClient,
+  renderer: Renderer,
   { signal, released = [], outer = [], lister = client }: PreviewOptions & { readonly signal: AbortSignal },
 ): Promise<CheckedDefinition> {
   const name = definition.metadata.name ?? "";
@@ -186,6 +190,14 @@ async function checkDefinition(
   const { message, removesUsedField = false } = misfit(instances) ?? {};
   const moved = outer.flatMap(({ moving }) => moving);
   const followsOuter = removesUsedField && misfit(afterChanges(instances, moved)) === undefined;
+  const published = (present ?? definition) as KindDefinition; // by its CRD
+  const rights =
+    isServed && instances.length > 0
+      ? await previewRights(
+          { definition, crd, kinds, revision: revision.name, present: published, instances },
+          { client, renderer, signal },
+        ).catch(asReadFailure(name))
+      : undefined;
   const refusals = [
     taken,
     present?.metadata.deletionTimestamp === undefined || (await takesNewCode(present, client, signal))
@@ -204,7 +216,7 @@ async function checkDefinition(
         )
       : undefined,
     ...findStageProblems(definition.spec.rollout, definition.spec.scope),
-    ...findStranded(definition, instances, kinds),
+    ...(rights?.refusals ?? []),
   ].filter((refusal) => refusal !== undefined);
   const behind = findMoving(definition, revision.name, present, instances);
   const leftOut =
@@ -214,6 +226,7 @@ async function checkDefinition(
   const preview = {
     revision: revision.name,
     refusals,
+    ...(rights?.warnings.length ? { warnings: rights.warnings } : {}),
     total: instances.length,
     ...(followsOuter && { followsOuter }),
     ...(formerUses.length > 0 && { formerUses }),
@@ -248,11 +261,12 @@ async function takesNewCode(deleted: KubernetesObject, client: KubeClient, signa
 function withoutDetails(instance: KubernetesObject): KubernetesObject {
   const { [recordAnnotation]: _, [lastAppliedAnnotation]: __, ...annotations } = instance.metadata.annotations ?? {};
   const managedFields = objectsAt(instance, "metadata", "managedFields").map(({ fieldsV1: _, ...entry }) => entry);
-  const children = recordedChildren(instance).map(({ apiVersion, kind, namespace, name, isLeftBehind }) => ({
+  const children = recordedChildren(instance).map(({ apiVersion, kind, namespace, name, uid, isLeftBehind }) => ({
     apiVersion,
     kind,
     namespace,
     name,
+    uid,
     isLeftBehind,
   }));
   return {
@@ -276,20 +290,4 @@ function findMoving(
     stable: completedRevisions?.at(-1) ?? "",
   };
   return instances.map(rolloutInstanceOf).flatMap((each) => (isLagging(each, next) ? each.key : []));
-}
-
-/** Without its resource in `creates`, the kind could neither see nor delete a child. */
-function findStranded(
-  { spec }: KindDefinition,
-  instances: readonly KubernetesObject[],
-  kinds: readonly ApiResource[],
-): readonly string[] {
-  const children = instances.flatMap(recordedChildren).filter(({ isLeftBehind }) => !isLeftBehind);
-  const byResource = groupBy(children.map(refOfChild), (child) => resourceNameOf(child, kinds));
-  const stranded = [...byResource].filter(([resource]) => resource !== "" && !spec.creates.includes(resource));
-  return stranded.map(
-    ([resource, refs]) =>
-      `"${resource}" must stay in \`creates\` while such children exist: ${listSome(refs.map(formatReference))}. ` +
-      "First publish code that no longer makes them.",
-  );
 }

@@ -33,6 +33,7 @@ import { inheritRecord } from "./restore/nested-records.ts";
 import { ownRestoredChildren, reclaimChildren } from "./restore/reclaim-children.ts";
 import { generatedAnnotation, isSecretOf, saveSecret } from "./secrets/generated-secret.ts";
 import { findFailingAmong } from "./status/failing-conditions.ts";
+import { findLostRight } from "./status/lost-rights.ts";
 import { findNewRevisions } from "./status/new-revisions.ts";
 import { rankFindings, showsOwnStatus } from "./status/rank-findings.ts";
 import { foreignAmong } from "./status/refusals.ts";
@@ -72,7 +73,8 @@ async function advanceAndOwn(pass: InstancePass): Promise<PassResult | undefined
   const lasting = result.record
     ? []
     : [...lastingFindingsOf(instance), ...findFailingAmong(objects.values(), instance)];
-  const findings = [result.findings, unowned, unshared, lasting, pass.declinedUndo ?? []].flat();
+  const lost = findLostRight(instance, revision?.name, result.findings);
+  const findings = [result.findings, lost, unowned, unshared, lasting, pass.declinedUndo ?? []].flat();
   const facts = { parent, objects: objects.values(), revision: revision?.name, now: kind.options.host.now() };
   return { ...result, findings: [...findings, ...findNewRevisions({ ...facts, findings, own: result.own })] };
 }
@@ -141,6 +143,8 @@ async function renderAndApply(
       kind.lookups.forget(formatKey(instance.metadata)); // the new render watches what it fetches
     }
     const rendered = kept?.rendered ?? (await renderInstance(request, kind));
+    if ("state" in rendered && "dropped" in rendered)
+      return { findings: [{ reason: "RightDropped", message: rendered.message }], secrets };
     if ("state" in rendered) return { findings: [findingOf(rendered)], secrets };
     if (await inheritRecord(instance, rendered.children, kind)) return undefined; // its write causes another pass
     const reclaimed = reclaims ? await reclaimChildren(parent, rendered.children, kind) : [];

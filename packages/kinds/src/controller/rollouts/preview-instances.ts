@@ -78,7 +78,7 @@ export async function previewInstances(
 const pageSize = 150;
 
 /** Where the children are not watched, this lists those of one page of instances at a time, so that memory stays flat. */
-async function inPages(
+export async function inPages(
   keys: readonly string[],
   concurrency: number,
   kind: RunningKind,

@@ -10,6 +10,7 @@ import {
   sortMembers,
   textAt,
 } from "@slipway/objects";
+import { declaredAnnotation, declaredBy, declaredOf, formatDeclared } from "../../definition/declared.ts";
 import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import { isKnownFormat } from "../../definition/format.ts";
 import { hashOf } from "../../definition/hash.ts";
@@ -72,7 +73,8 @@ export async function findRevision(
 /** Returns `undefined` for a revision that a newer controller has stored in another format. */
 export function readRevision(stored: KubernetesObject): Revision | undefined {
   const { format, ...code } = objectAt(stored, "data");
-  return isKnownFormat(format) ? { name: stored.metadata.name ?? "", code: code as KindCode } : undefined; // as written below
+  if (!isKnownFormat(format)) return undefined;
+  return { name: stored.metadata.name ?? "", code: code as KindCode, rights: declaredOf(stored)?.rights }; // as written below
 }
 
 /** The stored revisions of a definition, the newest last. */
@@ -122,11 +124,12 @@ export async function saveRevision(
   }
   if (stored.some(({ metadata }) => metadata.name === revision.name)) return;
   const labels = { [kindLabel]: hashOf(name) };
+  const annotations = { [declaredAnnotation]: formatDeclared(declaredBy(definition.spec)) };
   const capabilities = definition.spec.charts && (await capabilitiesFor(revision, cluster));
   const body = {
     apiVersion: "apps/v1",
     kind: "ControllerRevision",
-    metadata: { namespace: kindsNamespace, name: revision.name, labels, ownerReferences },
+    metadata: { namespace: kindsNamespace, name: revision.name, labels, annotations, ownerReferences },
     revision: Math.max(0, ...stored.map(numberOf)) + 1,
     data: { format: definition.spec.format, ...revision.code, ...(capabilities && { capabilities }) },
   };
@@ -148,10 +151,10 @@ export function loadRevisions(definition: KubernetesObject, cluster: CachedClien
   const stored = storedRevisions(definition.metadata.name ?? "", cluster);
   const [bundle, sourceMap] = [textAt(definition, "spec", "bundle"), textAt(definition, "spec", "sourceMap")];
   // The lines of the author's files may have moved since the revision was stored.
-  const withLines = ({ name, code }: Revision): Revision =>
+  const withLines = ({ code, ...rest }: Revision): Revision =>
     isSameCode(textAt(code, "bundle"), bundle) && sourceMap !== ""
-      ? { name, code: { ...code, sourceMap } }
-      : { name, code };
+      ? { ...rest, code: { ...code, sourceMap } }
+      : { ...rest, code };
   const revisions = new Map(
     stored.flatMap((each) => readRevision(each) ?? []).map((each) => [each.name, withLines(each)]),
   );

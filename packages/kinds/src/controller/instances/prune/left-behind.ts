@@ -13,18 +13,22 @@ import { unwatched } from "../timing.ts";
 
 /**
  * The recorded children whose resource has left `creates`. The kind can neither see nor delete them, so they stay in the
- * record until the next edit of the instance.
+ * record until the entry is back.
  */
 export function findUnreachable({ parent, cause, kind }: PassContext): readonly ChildRecord[] {
   const [{ definition, kinds }, isEdited] = [kind.state, cause.by.has("tenant") || cause.by.has("parent")];
   return recordedChildren(parent.object).flatMap((child) => {
     const resource = resourceOf(refOfChild(child), kinds);
     if (resource === undefined || definition.spec.creates.includes(resourceName(resource))) return [];
-    const { apiVersion, kind, namespace, name, isLeftBehind } = child;
-    return isLeftBehind && isEdited
-      ? []
-      : [{ apiVersion, kind, ...(namespace && { namespace }), name, isLeftBehind: true }];
+    if (isForgettable(child) && isEdited) return [];
+    const { apiVersion, kind, namespace, name, uid } = child;
+    return { apiVersion, kind, ...(namespace && { namespace }), name, ...(uid && { uid }), isLeftBehind: true };
   });
+}
+
+/** A child that an earlier release has left behind has no uid. It stalls no definition, and is named until the instance's next edit. */
+export function isForgettable({ isLeftBehind, uid }: ChildRecord): boolean {
+  return isLeftBehind === true && uid === undefined;
 }
 
 const guards: ReadonlySet<string> = new Set(["LimitRange", "NetworkPolicy", "ResourceQuota"]);

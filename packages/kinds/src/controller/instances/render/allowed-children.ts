@@ -1,6 +1,10 @@
 import { type Compiled, groupOf, textAt } from "@slipway/objects";
+import type { Revision } from "../../../definition/revision.ts";
+import { droppedRights } from "../../../definition/rights.ts";
 import { describeChild, findForbidden } from "../../../render/forbidden-child.ts";
-import { resourceName, resourceOf } from "../cache/resources.ts";
+import { RightsDropped } from "../../../render/render-failure.ts";
+import type { Resolved } from "../../../render/resolver.ts";
+import { resourceName, resourceNameOf, resourceOf } from "../cache/resources.ts";
 import type { KindState } from "../cache/running-kind.ts";
 
 type Permission =
@@ -18,6 +22,22 @@ const installers = new Map([
   ["monitoring.coreos.com", "the Prometheus Operator"],
   ["postgresql.cnpg.io", "CloudNativePG"],
 ]);
+
+/** @throws {RightsDropped} if a render needs entries of `creates` that its revision had. Generated values are saved in a Secret. */
+export function refuseDropped(
+  { children, generated }: Resolved,
+  { rights }: Revision,
+  { definition, kinds }: KindState,
+): void {
+  const dropped = rights === undefined ? [] : droppedRights(rights, definition.spec);
+  if (dropped.length === 0) return;
+  const used = children
+    .map(({ value }) => value.toJSON())
+    .map((each) => resourceNameOf({ group: groupOf(textAt(each, "apiVersion")), kind: textAt(each, "kind") }, kinds))
+    .concat(Object.keys(generated).length > 0 ? ["secrets"] : []);
+  const needed = dropped.filter(({ setting, resource }) => setting === "creates" && used.includes(resource));
+  if (needed.length > 0) throw new RightsDropped(needed);
+}
 
 export function judgeChild(child: Compiled, namespace: string, { definition, kinds }: KindState): Permission {
   const bounds = { ...definition.spec, namespace };

@@ -15,6 +15,7 @@ import { applyDefaults, dropNulls, prune, validate } from "@slipway/objects/sche
 import { decodedDataOf } from "@slipway/objects/secrets";
 import { listSome } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
+import type { Right } from "../../../definition/rights.ts";
 import type { Finding, Findings } from "../../../record/findings.ts";
 import { argumentsFor } from "../../../record/kubectl-arguments.ts";
 import { isManagedBy } from "../../../record/owners.ts";
@@ -23,7 +24,7 @@ import { metadataForRender } from "../../../render/instance-metadata.ts";
 import type { ReadBounds } from "../../../render/lookup-rules.ts";
 import { bytesRead, type ReadRecord } from "../../../render/read-record.ts";
 import type { KnownState } from "../../../render/read-sorts.ts";
-import { RenderFailure } from "../../../render/render-failure.ts";
+import { RenderFailure, RightsDropped } from "../../../render/render-failure.ts";
 import {
   findChanged,
   type Resolved,
@@ -35,7 +36,7 @@ import { findLeak } from "../../../render/status-leak.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { isSecretOf, readSecret, secretWith } from "../secrets/generated-secret.ts";
 import { type ActionMark, takeActionMarks } from "./action-marks.ts";
-import { judgeChild } from "./allowed-children.ts";
+import { judgeChild, refuseDropped } from "./allowed-children.ts";
 import type { AppliedReads, ChangedReads } from "./applied-reads.ts";
 import { appliedOutputs, type ChartOutputs, compareOutputs } from "./chart-outputs.ts";
 import { clusterSource } from "./cluster-source.ts";
@@ -73,12 +74,18 @@ export interface Rendered {
   readonly charts?: ChartOutputs | undefined;
 }
 
+type LacksRights = ReconcileOutcome & { readonly dropped: readonly Right[] };
+
 /** Renders an instance with its Secret, its live children and its lookups, and checks the result. It writes nothing. */
-export async function renderInstance(request: RenderRequest, kind: RunningKind): Promise<Rendered | ReconcileOutcome> {
+export async function renderInstance(
+  request: RenderRequest,
+  kind: RunningKind,
+): Promise<Rendered | ReconcileOutcome | LacksRights> {
   try {
     return await withResolver(request, kind.state.definition.spec, kind, (options) => render(request, options, kind));
   } catch (error) {
     if (!(error instanceof RenderFailure)) throw error;
+    if (error instanceof RightsDropped) return { ...stalled("NotAllowed", error.message), dropped: error.rights };
     return error.reason === "Waiting" ? reconciling(error.reason, error.message) : stalled(error.reason, error.message);
   }
 }
@@ -147,7 +154,7 @@ async function withResolver<Result>(
     renderer,
     revision,
     input,
-    bounds: { reads, fixedReads, clusterReads, namespace },
+    bounds: { reads, fixedReads, clusterReads, namespace, declared: revision.rights },
     source,
     secrets,
     charts: {
@@ -168,6 +175,7 @@ async function render(
   const { parent, cached, secrets, applied } = request;
   let secret = cached.find((object) => isSecretOf(parent, object));
   let result = await resolveRender(options, decodedDataOf(secret));
+  refuseDropped(result, request.revision, kind.state);
 
   // New values are made only for what the cluster itself lacks, whatever the cache says.
   if (Object.keys(result.generated).length > 0) {

@@ -72,6 +72,7 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
   RenderFailed: { stalls: "RenderFailed", says: quote },
   SecretLost: { stalls: "SecretLost", says: quote },
   NotAllowed: { stalls: "NotAllowed", says: quote },
+  RightDropped: { stalls: "NotAllowed", says: quote },
   NotOwned: { stalls: "NotOwned", says: quote },
   ApplyFailed: { stalls: "ApplyFailed", says: quote },
   DeleteHooksNotRendered: {
@@ -208,6 +209,7 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
     rises: true,
     says: (it) => `${nameOf(it)} is left behind, without any quota or policy of this instance`,
   },
+  RightLost: { says: () => "It worked until its kind lost a right, so a rollout watches it like a ready instance" },
   Unwatched: { says: () => "" },
   Kept: { onlyIfReady: true, says: nameOf, lists: after("Marked to be kept:") },
   StalePods: {

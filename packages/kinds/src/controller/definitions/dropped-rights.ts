@@ -1,0 +1,97 @@
+/** What the controller does about a definition that has dropped an entry of `creates` or `reads` too early, as a sync can. */
+import type { CachedClient } from "@slipway/controller";
+import type { KubernetesObject } from "@slipway/objects";
+import { declaredOf } from "../../definition/declared.ts";
+import { type DefinitionStatus, statusOf } from "../../definition/definition-status.ts";
+import type { KindDefinition } from "../../definition/kind-definition.ts";
+import { reconciling, stalled } from "../../definition/outcome.ts";
+import { droppedRights } from "../../definition/rights.ts";
+import { nameOf, nests } from "../../rollout-model/links.ts";
+import type { RunningKind } from "../instances/cache/running-kind.ts";
+import { loadRevisions, storedRevisions } from "../rollouts/revisions.ts";
+import { describeNeeds, judgeDefinition, type Need } from "./judge-definition.ts";
+import type { DefinitionOutcome } from "./report-definition.ts";
+
+interface Verdict {
+  readonly needs: readonly Need[];
+  /** Present if the definition's code has to wait. */
+  readonly blocker?: DefinitionOutcome | undefined;
+}
+
+/** An instance is rendered again only if it or the definition has changed. */
+const memories = new WeakMap<
+  RunningKind,
+  { readonly generation: number | undefined; readonly known: WeakMap<KubernetesObject, readonly Need[]> }
+>();
+
+/**
+ * Returns `undefined` while that cannot be told, for example because the instances are being read.
+ *
+ * @param revision that of the definition's code
+ * @param open called only if a stored revision may have had an entry that the definition lacks
+ */
+export async function findDroppedRights(
+  present: KindDefinition,
+  revision: string,
+  cluster: CachedClient,
+  open: () => Promise<RunningKind | undefined>,
+): Promise<Verdict | undefined> {
+  const mayLack = storedRevisions(nameOf(present), cluster)
+    .map(declaredOf)
+    .some((declared) => declared === undefined || droppedRights(declared.rights, present.spec).length > 0);
+  const kind = mayLack ? await open() : undefined;
+  if (kind === undefined) return { needs: [] };
+  if (!kind.isComplete || kind.failure !== undefined) return undefined;
+
+  const [{ generation }, memory] = [present.metadata, memories.get(kind)];
+  const known = memory !== undefined && memory.generation === generation ? memory.known : new WeakMap();
+  memories.set(kind, { generation, known });
+  const { revisions, latest } = loadRevisions(present, cluster);
+  const { refused, tolerated, unchecked } = await judgeDefinition(kind, { revision, present, revisions, known });
+  const needs = [...refused, ...tolerated].filter(({ by }) => by !== "pausedCode");
+
+  // A revert goes on: to a completed revision, or to one that was accepted before the code that needs the entry.
+  if (statusOf(present).completedRevisions?.includes(revision)) return { needs };
+  const names = [...revisions.keys()];
+  const later = names.includes(revision) ? names.slice(names.indexOf(revision) + 1) : [];
+  if (refused.some((each) => !later.includes(each.revision)))
+    return { needs, blocker: stalled("NotAllowed", `${describe(needs)} New code waits until then.`) };
+  if (unchecked.length === 0 || revision === latest) return { needs };
+  const fact = `checking whether a dropped entry of \`creates\` or \`reads\` is still needed: ${unchecked.toSorted()[0]}`;
+  return { needs, blocker: reconciling("Waiting", fact) };
+}
+
+/** A rollout that is moving may yet end the needs, so they are reported once it rests. */
+export function withNeeds(outcome: DefinitionOutcome, needs: readonly Need[] = []): DefinitionOutcome {
+  if (needs.length === 0 || outcome.state === "reconciling") return outcome;
+  const message = `${describe(needs)} The rollout: ${outcome.message}`;
+  return outcome.state === "stalled" ? { ...outcome, message } : stalled("NotAllowed", message);
+}
+
+function describe(needs: readonly Need[]): string {
+  const sentences = describeNeeds(needs).map(
+    ({ entry, setting, fact }) => `Put ${entry} back into \`${setting}\`, because ${fact}.`,
+  );
+  return `${sentences.join(" ")} Drop ${sentences.length === 1 ? "it" : "them"} in a later release.`;
+}
+
+/**
+ * Records which kinds a definition nests, so that the link outlasts its entry in `creates` for as long as such children exist.
+ *
+ * @param needs absent if they are not known
+ */
+export function withNested(
+  status: DefinitionStatus,
+  definition: KindDefinition,
+  all: readonly KindDefinition[],
+  needs: readonly Need[] | undefined,
+): DefinitionStatus {
+  const { rollout } = status;
+  if (rollout?.release === undefined) return status;
+  const isNeeded = (inner: KindDefinition): boolean =>
+    needs?.some(({ right }) => right.setting === "creates" && right.resource === nameOf(inner)) ??
+    nests(definition, inner);
+  const names = all.filter((each) => definition.spec.creates.includes(nameOf(each)) || isNeeded(each)).map(nameOf);
+  const release = { ...rollout.release, nests: names.length > 0 ? names.sort() : undefined };
+  return { ...status, rollout: { ...rollout, release } };
+}

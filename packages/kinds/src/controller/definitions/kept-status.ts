@@ -1,0 +1,47 @@
+/** A CRD's schema reaches all instances at once, so it keeps the status fields of the code that runs, or may soon run again. */
+import type { CachedClient } from "@slipway/controller";
+import type { JsonObject, KubernetesObject } from "@slipway/objects";
+import { declaredOf } from "../../definition/declared.ts";
+import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
+import { authorStatusSchema } from "../../definition/instance-crd.ts";
+import type { KindDefinition, KindSpec } from "../../definition/kind-definition.ts";
+import { rolloutRecordOf } from "../../definition/rollout-record.ts";
+import { lastCompleted } from "../../rollout-model/assignment.ts";
+import { nameOf } from "../../rollout-model/links.ts";
+import { widenFields } from "../../schema/widen.ts";
+import { storedRevisions } from "../rollouts/revisions.ts";
+
+export interface RevisionUse {
+  /** The revision of the definition's code. */
+  readonly own: string;
+  /** Those that instances run. Absent until all instances have been read. */
+  readonly running: readonly string[] | undefined;
+}
+
+/** The definition's spec with the status that its CRD has to serve. Where the need is not known, the CRD keeps all that it has. */
+export function withKeptStatus(
+  definition: KindDefinition,
+  { own, running }: RevisionUse,
+  crd: KubernetesObject | undefined,
+  cluster: CachedClient,
+): KindSpec {
+  const { spec } = definition;
+  const { revision: latest = "", rollout } = statusOf(definition);
+  const recorded = rolloutRecordOf(definition)?.instances.filter(({ absentSince }) => absentSince === undefined) ?? [];
+  const names = new Set([
+    latest,
+    lastCompleted(definition, [...withdrawnOf(definition), latest]),
+    ...(running ?? []),
+    ...recorded.map(({ revision }) => revision),
+    ...Object.values(rollout?.release?.beside ?? {}),
+  ]);
+  const served = crd === undefined ? {} : authorStatusSchema(crd);
+  const earlier = storedRevisions(nameOf(definition), cluster)
+    .filter(({ metadata: { name } }) => name !== own && names.has(name))
+    .map((each) => declaredOf(each)?.status ?? served);
+  const status = [...earlier, ...(running === undefined ? [served] : [])].reduce(
+    (schema, each): JsonObject => ({ properties: widenFields(schema, each) }),
+    spec.schema.status ?? {},
+  );
+  return { ...spec, schema: { ...spec.schema, status } };
+}

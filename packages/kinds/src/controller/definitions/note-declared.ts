@@ -1,0 +1,38 @@
+import { type CachedClient, hasReason } from "@slipway/controller";
+import type { KubernetesObject } from "@slipway/objects";
+import {
+  type Declared,
+  declaredAnnotation,
+  declaredBy,
+  declaredOf,
+  formatDeclared,
+} from "../../definition/declared.ts";
+import type { KindDefinition } from "../../definition/kind-definition.ts";
+import { droppedRights } from "../../definition/rights.ts";
+import { nameOf } from "../../rollout-model/links.ts";
+import { storedRevisions } from "../rollouts/revisions.ts";
+
+/** kube-apiserver refuses every patch to some revisions of earlier releases. */
+const unpatchable = new WeakSet<KubernetesObject>();
+
+/**
+ * Notes what a definition declares on the revisions that an earlier release has stored, and on its own if it was patched.
+ *
+ * @param own the revision of the definition's code, which is accepted
+ */
+export async function noteDeclared(definition: KindDefinition, own: string, cluster: CachedClient): Promise<void> {
+  const now = declaredBy(definition.spec);
+  for (const stored of storedRevisions(nameOf(definition), cluster)) {
+    const { name, annotations } = stored.metadata;
+    const [text, before] = [annotations?.[declaredAnnotation], declaredOf(stored)];
+    if (unpatchable.has(stored) || (text !== undefined && (name !== own || before === undefined))) continue;
+    // The same code may still need what a patch has only taken away.
+    const rights = before && droppedRights(now.rights, before.rights).length === 0 ? before.rights : now.rights;
+    const declared: Declared = name === own ? { ...now, rights } : { rights };
+    if (formatDeclared(declared) === text) continue;
+    const value = { ...annotations, [declaredAnnotation]: formatDeclared(declared) };
+    await cluster
+      .patch(stored, [{ op: "add", path: "/metadata/annotations", value }])
+      .catch((error: unknown) => (hasReason(error, "Invalid") ? unpatchable.add(stored) : Promise.reject(error)));
+  }
+}
