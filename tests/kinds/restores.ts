@@ -4,7 +4,7 @@ import { refOf } from "@slipway/objects/cluster";
 import { describe, expect, test } from "vitest";
 import { backUp, type RestoreOptions, restore } from "../support/restore.ts";
 import { gitOpsCases } from "./gitops.ts";
-import { kinds, type Live, messageOf, type Platform, PublishedKind, patience } from "./platform.ts";
+import { kinds, type Live, type Platform, PublishedKind, patience } from "./platform.ts";
 import { restoreOrderCases } from "./restore-order.ts";
 
 const { configMap, deployment, job, secret, service } = kinds;
@@ -222,19 +222,6 @@ export function restoreCases(open: () => Platform): void {
     );
 
     test("a second publisher replaces the definition instead of adding to it", () => replacePublisher(open()));
-
-    test("children whose resource has left `creates` are named until the next edit", async () => {
-      const app = await open().publish();
-      await app.ready({ public: true });
-      const creates = ["configmaps", "deployments.apps", "jobs.batch", "secrets"];
-      await app.republish({ creates, config: { hasNoService: true } });
-      await app.reach(
-        app.at(app.kind, "shop"),
-        "True Ready",
-        `no longer in \`creates\`: Service/${app.namespace}/shop`,
-      );
-      expect(messageOf(await app.ready({ note: "seen" }))).toBe("All children are ready");
-    });
   });
 
   test("a Namespace that outlives its quota is named, before and at the deletion", async () => {

@@ -27,6 +27,17 @@ const advised = (platform: Platform, kind: "Store" | "Shop", verb: string) =>
     new RegExp(`slipway kinds (${verb} [^,.[]*)`).exec(platform.says(kind))?.[1]?.trim() ?? platform.says(kind),
   );
 
+test("a Store that a sync drops from creates follows the stages of its Shop, also under a new leader", async () => {
+  await using platform = await start({ Shop: staged });
+  const { Shop: shop } = platform.build({ Shop: { release: 1 } });
+  const creates = shop.spec.creates.filter((name: string) => !name.startsWith("stores"));
+  await platform.sync({ ...shop, spec: { ...shop.spec, creates } });
+  platform.controller.start();
+  expect(await after(platform, platform.publish({ Store: 1 }))).toBe("100 000 000");
+  expect(platform.says("Shop")).toContain('NotAllowed: Put "stores.acme.example" back into `creates`');
+  expect(await after(platform, platform.sync(shop))).toBe("101 000 000");
+});
+
 describe("the order", () => {
   test("a tree gets all of a release, inner instances first, before the next tree gets any", async () => {
     await using platform = await start();

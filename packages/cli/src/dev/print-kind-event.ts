@@ -9,6 +9,7 @@ export function printKindEvent(event: KindEvent | StandInEvent, { stdout, stderr
   switch (event.type) {
     case "reloaded":
       stdout.write(`  ${shortPath(event.module, cwd)}: ${event.wasBroken ? "repaired and reloaded" : "reloaded"}\n`);
+      for (const warning of event.warnings ?? []) stderr.write(`  warning: ${printable(warning)}\n`);
       break;
     case "skipped":
       stdout.write(

@@ -23,6 +23,7 @@ export function afterInstances(kind: string, preview: KindPreview, options: List
   const back = `Instances that would fail run a revision whose rollout has not ended. To take them back first, run: ${remedy("Undo", kind)}`;
   return [
     ...preview.refusals.map((refusal) => `\n${kind} is refused: ${printable(refusal)}\n`),
+    ...(preview.warnings ?? []).map((warning) => `\nWarning: ${printable(`${kind}: ${warning}`)}\n`),
     preview.failsAfterUnfinished ? `${printable(back)}\n` : "",
     formatIgnoredValues(kind, preview),
     formatFormerUses(kind, preview, options),

@@ -19,10 +19,16 @@ import { abortScope, followObjects } from "@slipway/objects/cluster";
 import { SourceWatcher } from "../source-watcher.ts";
 import { findLoadedExamples, markExample, sharedSources } from "./examples.ts";
 import { markSaved } from "./mark-saved.ts";
+import { findSaveWarnings } from "./save-warnings.ts";
 
 export type KindEvent =
   /** A saved module was published again. */
-  | { readonly type: "reloaded"; readonly module: string; readonly wasBroken: boolean }
+  | {
+      readonly type: "reloaded";
+      readonly module: string;
+      readonly wasBroken: boolean;
+      readonly warnings?: readonly string[];
+    }
   /** A saved example was not published, because the user has changed its definition in the cluster. */
   | { readonly type: "skipped"; readonly module: string; readonly kind: string }
   /** A module cannot be built or published. Files in the message are relative to its folder. */
@@ -211,12 +217,18 @@ export class KindReloader implements AsyncDisposable {
     const wasBroken = this.#modules.get(module)?.isBroken === true;
     this.#remember(module, { files: built.files, isBroken: false, name: metadata.name, configKeys: built.configKeys });
     const kind = version === undefined ? built : await markExample({ module, version }, built, client);
+    const warnings: string[] = [];
     if (kind !== undefined) {
       await markSaved(kind.definition, client);
+      if (this.#hasStarted) warnings.push(...(await findSaveWarnings(kind.definition, client)));
       await publishKind(kind, client);
     }
     if (this.#hasStarted)
-      onEvent(kind ? { type: "reloaded", module, wasBroken } : { type: "skipped", module, kind: spec.kind });
+      onEvent(
+        kind
+          ? { type: "reloaded", module, wasBroken, ...(warnings.length > 0 && { warnings }) }
+          : { type: "skipped", module, kind: spec.kind },
+      );
     return kind && metadata.name;
   }
 

@@ -1,4 +1,4 @@
-import type { JsonObject, KubernetesObject } from "@slipway/objects";
+import { type JsonObject, type KubernetesObject, objectsAt, textsAt } from "@slipway/objects";
 import { type KindDefinition, type KindSpec, kindsNamespace } from "../definition/kind-definition.ts";
 import type { KindSettings } from "./define-kind.ts";
 import { parseResource } from "./settings.ts";
@@ -56,6 +56,12 @@ export function rbacObjects(
 /** The name of the definition for which {@link rbacObjects} would make this role, binding, or account in the kinds' namespace. */
 export function definitionOfRight({ kind, metadata: { name = "" } }: KubernetesObject): string | undefined {
   return kind === "ServiceAccount" ? name : /^slipway:kind:([^:]+)(?::controller|:edit|:view)?$/.exec(name)?.[1];
+}
+
+/** The author's `rules` in a kind's ClusterRole. They follow the rule for the finalizers of its instances. */
+export function authorsRulesIn(kindRole: KubernetesObject | undefined, { plural }: KindSpec): readonly JsonObject[] {
+  const rules = objectsAt(kindRole, "rules");
+  return rules.slice(rules.findIndex((rule) => textsAt(rule, "resources").includes(`${plural}/finalizers`)) + 1);
 }
 
 /** The right to read in a fixed namespace is granted in that namespace alone. */

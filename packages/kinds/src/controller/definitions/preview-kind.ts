@@ -37,7 +37,7 @@ import { ChartRequests } from "./chart-requests.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
 import { type FormerUse, findFormerUses } from "./former-uses.ts";
 import { openKind } from "./open-kind.ts";
-import { previewRights } from "./preview-rights.ts";
+import { previewRights, warnOfDroppedRules } from "./preview-rights.ts";
 import { findLeftOut, type Schedule } from "./preview-schedule.ts";
 import { PublishedKinds, stateAfterPublishing } from "./published-kinds.ts";
 import { afterChanges, withUnpublishedSchemas } from "./unpublished-schemas.ts";
@@ -97,7 +97,7 @@ export async function previewKind(
   }: PreviewOptions = {},
 ): Promise<KindPreview> {
   const name = definition.metadata.name ?? "";
-  const checked = await checkDefinition(definition, client, renderer, { signal, released, outer, lister });
+  const checked = await checkDefinition(definition, client, renderer, { signal, released, input, outer, lister });
   const { preview, revision, lagging, definitions, present, crd, kinds } = checked;
   if (crd === undefined || preview.refusals.length > 0 || lagging.length === 0) return { ...preview, moving: [] };
 
@@ -171,7 +171,7 @@ async function checkDefinition(
   definition: KindDefinition,
   client: KubeClient,
   renderer: Renderer,
-  { signal, released = [], outer = [], lister = client }: PreviewOptions & { readonly signal: AbortSignal },
+  { signal, released = [], input = [], outer = [], lister = client }: PreviewOptions & { readonly signal: AbortSignal },
 ): Promise<CheckedDefinition> {
   const name = definition.metadata.name ?? "";
   const definitions = await lister.list(kindDefinitionKind, { signal }).then(
@@ -191,13 +191,15 @@ async function checkDefinition(
   const moved = outer.flatMap(({ moving }) => moving);
   const followsOuter = removesUsedField && misfit(afterChanges(instances, moved)) === undefined;
   const published = (present ?? definition) as KindDefinition; // by its CRD
+  const access = { client, renderer, signal };
   const rights =
     isServed && instances.length > 0
       ? await previewRights(
           { definition, crd, kinds, revision: revision.name, present: published, instances },
-          { client, renderer, signal },
+          access,
         ).catch(asReadFailure(name))
       : undefined;
+  const warnings = [...(rights?.warnings ?? []), ...(await warnOfDroppedRules(definition, input, access))];
   const refusals = [
     taken,
     present?.metadata.deletionTimestamp === undefined || (await takesNewCode(present, client, signal))
@@ -226,7 +228,7 @@ async function checkDefinition(
   const preview = {
     revision: revision.name,
     refusals,
-    ...(rights?.warnings.length ? { warnings: rights.warnings } : {}),
+    ...(warnings.length > 0 && { warnings }),
     total: instances.length,
     ...(followsOuter && { followsOuter }),
     ...(formerUses.length > 0 && { formerUses }),

@@ -1,5 +1,8 @@
-/** What a plan says about the entries of `creates` and `reads` that a definition drops. */
+/** What a plan says about the entries of `creates`, `reads` and `rules` that a definition drops. */
 import { type KubeClient, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { gainedRights } from "@slipway/objects/facts";
+import { authorsRulesIn } from "../../author/rbac.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { formatKey, listSome } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
@@ -65,6 +68,23 @@ export async function previewRights(
           ]),
     ],
   };
+}
+
+/** No render shows whether code needs one of its `rules`, so each loss gets a warning. The plan reports a role that cannot be read. */
+export async function warnOfDroppedRules(
+  definition: KindDefinition,
+  input: readonly KubernetesObject[],
+  { client, signal }: Access,
+): Promise<readonly string[]> {
+  const role = input.find(
+    ({ kind, metadata }) => kind === "ClusterRole" && metadata.name === `slipway:kind:${nameOf(definition)}`,
+  );
+  if (role === undefined) return [];
+  const live = await client.get(refOf(role), { signal }).catch(ifForbidden(() => undefined));
+  return gainedRights([role], [{ rules: authorsRulesIn(live, definition.spec) }]).map(
+    (right) =>
+      `\`rules\` no longer lets it ${right}, which reaches all instances at once. If earlier code needs that right, drop it in a later release.`,
+  );
 }
 
 /** Without the right to list the stored revisions, only the present definition's code is known. */

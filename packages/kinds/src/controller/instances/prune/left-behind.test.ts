@@ -5,7 +5,8 @@ import { findLeftBehind } from "./left-behind.ts";
 const service = object("Service/a");
 const namespace = child(object("Namespace/n", {}, { namespace: undefined }));
 const quota = child(object("ResourceQuota/limits"));
-const left = [recordOf(service, { isLeftBehind: true })];
+const left = [recordOf(service, { isLeftBehind: true, uid: "1" })];
+const leftEarlier = [recordOf(service, { isLeftBehind: true, uid: undefined })];
 const definition = { creates: ["services"] };
 
 test.for<[string, Scene, string[]]>([
@@ -23,7 +24,8 @@ test.for<[string, Scene, string[]]>([
   ["a child whose resource has left creates", { records: [recordOf(service)] }, ["Unreachable"]],
   ["that child, if an edit comes with it", { records: [recordOf(service)], by: ["tenant"] }, ["Unreachable"]],
   ["that child after another revision", { records: left, by: ["revision"] }, ["Unreachable"]],
-  ["that child after the next edit", { records: left, by: ["tenant"] }, []],
+  ["that child after the next edit", { records: left, by: ["tenant"] }, ["Unreachable"]],
+  ["one that an earlier release has left, after the next edit", { records: leftEarlier, by: ["tenant"] }, []],
   ["a Namespace without a quota", { cached: [namespace] }, []],
   ["a Namespace that would outlive its quota", { cached: [namespace, quota] }, ["NamespaceOutlives"]],
   [

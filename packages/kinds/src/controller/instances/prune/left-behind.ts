@@ -8,6 +8,7 @@ import { type ChildRecords, recordedChildren } from "../../../record/children.ts
 import type { Finding, Findings } from "../../../record/findings.ts";
 import { isManagedBy } from "../../../record/owners.ts";
 import { resourceName, resourceOf } from "../cache/resources.ts";
+import { isByRevision } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
 import { unwatched } from "../timing.ts";
 
@@ -21,8 +22,11 @@ export function findUnreachable({ parent, cause, kind }: PassContext): readonly 
     const resource = resourceOf(refOfChild(child), kinds);
     if (resource === undefined || definition.spec.creates.includes(resourceName(resource))) return [];
     if (isForgettable(child) && isEdited) return [];
-    const { apiVersion, kind, namespace, name, uid } = child;
-    return { apiVersion, kind, ...(namespace && { namespace }), name, ...(uid && { uid }), isLeftBehind: true };
+    const { apiVersion, kind, namespace, name, uid, holdsData } = child;
+    // What a revision has dropped is pruned once the entry is back.
+    const prune = uid && (isByRevision(cause) || child.prune === "Now") ? "WhenReady" : child.prune;
+    const known = { ...(uid && { uid }), ...(prune && { prune }), ...(holdsData && { holdsData }) };
+    return { apiVersion, kind, ...(namespace && { namespace }), name, ...known, isLeftBehind: true };
   });
 }
 
@@ -60,7 +64,7 @@ export function findLeftBehind(children: ChildRecords, context: PassContext): Fi
     const [child, { prune, isLeftBehind, holdsData = "", mayHoldData = "" }] = [refOfChild(record), record];
     if (isLeftBehind) findings.push({ reason: "Unreachable", child });
     // While a kind is not served, the children that depend on it look dropped.
-    if (prune === undefined || rendered.unserved !== undefined) continue;
+    if (isLeftBehind || prune === undefined || rendered.unserved !== undefined) continue;
     findings.push({ reason: "Unwanted", child, holdsData, mayHoldData });
     if (prune !== "AfterNextChange" && holdsData === "") findings.push(unwatched);
   }
