@@ -41,6 +41,7 @@ export interface Config {
   readonly hasPort?: boolean;
   readonly hasTier?: boolean;
   readonly disk?: Disk;
+  readonly statusField?: string;
 }
 
 export const brokenImage = "broken";

@@ -13,16 +13,25 @@ const playsActions = (seed: number) => seed % 20 === 18;
 const playsCalendar = (seed: number) => seed % 10 === 5;
 const playsHolds = (seed: number) => seed % 20 === 11;
 const playsDisks = (seed: number) => [7, 9, 14].includes(seed % 20);
+const playsDrops = (seed: number) => [4, 6, 13, 15].includes(seed % 20);
 
 /** Short pauses put the next step into the middle of a pass, and long ones into the middle of a rollout. */
 const pausesMs = [0, 0, 10, 25, 60, 300, 2_500, 6_000, 40_000];
 
 export function drawHistory(seed: number): History {
   if (playsHolds(seed)) return { timing: seed, hasUniqueValues: true, steps: drawSteps(seed) };
-  const all: Step[] = [...drawSteps(seed), ["break every instance", {}, 0]];
+  const all: Step[] = [...withDrops(drawSteps(seed), seed), ["break every instance", {}, 0]];
   // A kind that is linked to no other takes another path through the controller.
-  const isAlone = seed % 3 === 0 && !/"nested":true|nest a store/.test(JSON.stringify(all));
+  const isAlone = seed % 3 === 0 && !/"nested":true|nest a store|"entry":"vaults/.test(JSON.stringify(all));
   return { timing: seed, ...(playsHooks(seed) && { hasHooks: true }), ...(isAlone && { isAlone }), steps: all };
+}
+
+function withDrops(others: Step[], seed: number): Step[] {
+  if (!playsDrops(seed)) return others;
+  const random = new Random(seed);
+  const draw = (name: StepName): Step => [name, allSteps[name].draw(random), random.pick(pausesMs)];
+  const mixed = others.flatMap((each) => (random.chance(15) ? [each, draw("rename the status")] : [each]));
+  return [draw("rename the status"), ...mixed, draw("drop a right")];
 }
 
 /** Each history leaves some types of steps out, so that the others meet more often. */

@@ -22,6 +22,26 @@ const laterInstanceWaits = (until: string, step: Step): WrittenHistory => ({
 
 export const examples: readonly WrittenHistory[] = [
   {
+    name: "a dropped read is refused by a command, and keeps a crashing revision waiting after a sync",
+    timing: 1,
+    steps: ["command", "sync"].map(
+      (by): Step => ["drop a right", { entry: "serviceaccounts", by, crashes: true, isRoleFirst: true, gapMs: 0 }, 0],
+    ),
+    reaches: ["the plan refuses", 'Put "serviceaccounts" back', "RolloutStopped"],
+  },
+  {
+    name: "a held instance keeps a dropped status field",
+    timing: 1,
+    steps: [
+      ["rename the status", { statusField: "host", by: "sync" }, 6_000],
+      ...orderAll("east/a", "west/b"),
+      ["hold", { hold: ["west"], minReadySeconds: 0 }, 0],
+      ["rename the status", { statusField: "address", by: "command" }, 40_000],
+      ["rename the status", { statusField: "url", by: "sync" }, 0],
+    ],
+    reaches: ["!the plan refuses", '"url"', "True Ready: 1 of 2 instances"],
+  },
+  {
     name: "a revision that breaks every instance is tried, even if nobody has ordered one",
     timing: 1,
     steps: [breaks],

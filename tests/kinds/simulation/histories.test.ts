@@ -38,7 +38,7 @@ describe.skipIf(SLIPWAY_HISTORY)("the simulation", () => {
     const histories = seedsFrom(first, 20).map(drawHistory);
     const names = new Set(histories.flatMap(({ steps }) => steps.map(([name]) => name)));
     expect([...names]).toEqual(
-      expect.arrayContaining(["request the action", "set a calendar", "ask for a host", "order disks"]),
+      expect.arrayContaining(["request the action", "set a calendar", "ask for a host", "order disks", "drop a right"]),
     );
     expect(histories.filter(({ hasHooks }) => hasHooks)).toHaveLength(5);
     const lastSteps = histories.filter((each) => !each.hasUniqueValues).map(({ steps }) => steps.at(-1)?.[0]);

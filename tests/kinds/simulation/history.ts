@@ -5,6 +5,7 @@ import { breakingSteps } from "./breaking-release.ts";
 import { calendarSteps } from "./calendar.ts";
 import { deletionSteps } from "./deletions.ts";
 import { diskSteps } from "./disk-steps.ts";
+import { dropSteps } from "./dropped.ts";
 import { holdSteps, startHolds } from "./holds.ts";
 import { watchInvariants } from "./invariants.ts";
 import { releaseSteps } from "./one-release.ts";
@@ -24,6 +25,7 @@ export const allSteps = {
   ...actionSteps,
   ...holdSteps,
   ...diskSteps,
+  ...dropSteps,
   ...breakingSteps,
 };
 export type StepName = keyof typeof allSteps;

@@ -36,6 +36,8 @@ export interface Publication {
   readonly hasTier?: true;
   readonly hasHooks?: true;
   readonly hasAction?: true;
+  /** The only field of the status of an App. @default it has none */
+  readonly statusField?: string;
   /** Whether App may not create a Vault, so that the two kinds are not linked. */
   readonly isAlone?: true;
 }
@@ -51,6 +53,7 @@ export function definitionOf({
   hasHooks,
   hasAction,
   isAlone,
+  statusField,
   ...settings
 }: Publication): Live {
   const built = builtDefinition(isRenamed);
@@ -61,8 +64,10 @@ export function definitionOf({
     ...(hasTier && { hasTier }),
     ...(hasHooks && { hasHooks }),
     ...(hasAction && { hasAction }),
+    ...(statusField && { statusField }),
   };
-  const schema = { ...built.spec.schema, spec: specSchemaOf(config) };
+  const status = statusField && { type: "object", properties: { [statusField]: { type: "string" } } };
+  const schema = { ...built.spec.schema, spec: specSchemaOf(config), ...(status && { status }) };
   const rollout = { ...settings, maxWave, progressDeadlineSeconds };
   return {
     ...built,

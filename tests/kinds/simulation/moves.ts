@@ -32,6 +32,8 @@ export interface Move {
 
 export const withdrawnOf = ({ metadata }: Live) => metadata.annotations?.["slipway/withdrawn"]?.split(",") ?? [];
 const readinessOf = (object: Live | undefined) => conditionOf(object, "Ready")?.status;
+const hasLostRight = (instance: Live | undefined): boolean =>
+  instance?.status?.reconciled.findings?.items?.some(({ reason }: Live) => reason === "RightLost") === true;
 
 export class Moves {
   /** The revisions that have been stable. */
@@ -160,7 +162,8 @@ export class Moves {
     const rendered = (name: string) => renderedBy(this.configOf(name), instance.metadata.name ?? "", specs.get(key));
     return {
       ...{ instance, key, revision, from, atMs: Date.now() },
-      worked: readinessOf(before) === "True",
+      // reference/instances.md: "An instance that is down only because its kind has lost a right counts as ready."
+      worked: readinessOf(before) === "True" || hasLostRight(before),
       wasReady: stateOf(before) === "True Ready",
       changes: from === undefined || rendered(from) !== rendered(revision),
       isBack: this.#chosen.has(`${revision} ${key}`) && this.presentSinceMs(instance) > controller.caughtUpMs,

@@ -53,6 +53,7 @@ function renderApp(input: RenderInput, config: JsonObject, generate: () => strin
       isMet ? children : children.slice(0, observes ? 1 : 0),
       config.hasAction && isMet ? [...hooks, actionOf(name)] : hooks,
     ),
+    status: config.statusField && isMet ? { [`${config.statusField}`]: name } : {},
     generated: secrets.password || !isMet ? {} : { password },
     observes,
     asked: config.release === silentRelease ? undefined : asked,

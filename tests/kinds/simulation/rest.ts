@@ -60,6 +60,9 @@ function checkInstance(world: World, instance: Live): void {
   const subject = `${nameOf(instance)} (${state}: ${messageOf(instance)})`;
   const expected = expectationOf(world, instance);
   if (state !== expected.state) world.fail("Ready is true at rest", `${subject} should be ${expected.state}`);
+  const field = state === "True Ready" ? world.moves.configOf(instance.status.revision).statusField : undefined;
+  if (field !== undefined && instance.status[field] !== instance.metadata.name)
+    world.fail("instances equal their render", `${subject} lacks status.${field}`);
   const difference =
     findDifference(world, instance, expected.children ?? expected.applied ?? []) ??
     (expected.children && findUnpruned(world, instance, expected.children));

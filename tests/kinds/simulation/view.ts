@@ -4,6 +4,9 @@ import type { Live } from "../live.ts";
 const pick = (from: Live | undefined, ...names: string[]) =>
   from && Object.fromEntries(names.map((name) => [name, from[name]]));
 
+/** The names that revisions of App give to their own field. */
+export const statusFields = ["host", "address", "url"];
+
 /** The manual names these annotations, but their content is the controller's own. */
 const isRecord = (name: string) => /^slipway\/(rollout|hook-run|parent-hook|awaited-holds|(.*-)?record)$/.test(name);
 
@@ -11,7 +14,7 @@ const isRecord = (name: string) => /^slipway\/(rollout|hook-run|parent-hook|awai
 // reference/instances.md: "`status.reconciled.findings` repeats the message of the instance's conditions as data"
 // reference/hooks.md: "`status.reconciled.actions` show the offered actions and the recent runs"
 const ofInstance = ({ reconciled, ...status }: Live) => ({
-  ...pick(status, "observedGeneration", "conditions", "revision"),
+  ...pick(status, "observedGeneration", "conditions", "revision", ...statusFields),
   reconciled: {
     findings: pick(reconciled?.findings, "items"),
     actions: { runs: reconciled?.actions?.runs?.map((run: Live) => pick(run, "action", "request", "state")) },
