@@ -4,6 +4,7 @@ import type { JsonObject } from "@slipway/objects";
 import type { EnvironmentList } from "../environment/flags.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
+import { offerUndo } from "../kinds/progress.ts";
 import { makePlan, toPlanOptions } from "../launch/make-plan.ts";
 import { findWayBack, type RollbackFlags, rollBack } from "../launch/roll-back.ts";
 import { formatData } from "../output/data.ts";
@@ -30,6 +31,7 @@ export async function rollBackClusters(
     const options = { ...toPlanOptions(member.flags), isNameImplicit: false };
     const compiled = await readRevision(cluster.client, cluster.set, revision, { signal });
     const planned = await makePlan(compiled, cluster, { ...options, isRollback: true }, member.flags, member.host);
+    if (planned.isBlocked) await offerUndo(compiled, cluster.client, member.host);
     return { ...member, ...planned, revision, options, destination: cluster.destination };
   });
   const outcomes = found.flatMap(({ name, value, error }) =>

@@ -1,6 +1,6 @@
 import { deleteSet } from "@slipway/deploy";
 import { readRecord } from "@slipway/deploy/internal";
-import { prepareKindDeletion } from "@slipway/kinds/operations";
+import { findSharedReads, prepareKindDeletion } from "@slipway/kinds/operations";
 import type { KubeClient } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -67,7 +67,11 @@ export async function removeSet(
       // A set of nothing but hooks has a record too.
       const isMissing = isEmpty && (await readRecord(cluster.client, cluster.set)).parent === undefined;
       if (isMissing) await onMissing?.(cluster.client);
-      const notes = await noteDeletedData(deletedRefs(removals), cluster.client, host.interrupted);
+      const readers = await findSharedReads(deletedRefs(removals), cluster.client, host.interrupted);
+      const notes = [
+        ...(await noteDeletedData(deletedRefs(removals), cluster.client, host.interrupted)),
+        ...readers.map(({ kind, text }) => ({ object: kind, text })),
+      ];
       host.stdout.write(printRemovals(cluster, removals, flags.output ?? "text", hooks, notes));
       if (isMissing) host.stderr.write(`warning: ${describeMissingSet(cluster.set)}\n`);
       const deleteKinds = await prepareKindDeletion(removals, printingProgress(cluster.client, host));

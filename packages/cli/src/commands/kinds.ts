@@ -108,6 +108,7 @@ export const kindsCommand: CliCommand = {
         run(async () => (await import("../kinds/rollout-commands.ts")).runPause(kind, flags, host)),
       );
     addRolloutFlags(kinds.command("undo"))
+      .option("--dry-run", "show what it costs and what it does not take back, and change nothing")
       .description("Withdraw a kind's latest revision, and return its instances to the code before it.")
       .addHelpText(
         "after",

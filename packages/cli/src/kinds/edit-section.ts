@@ -1,7 +1,7 @@
-/** What `plan`, `diff` and `apply` show in addition when they edit or delete an instance. */
+/** What `plan`, `diff` and `apply` show in addition when they edit or delete an instance, or change what kinds read. */
 
 import { changesOf, type Plan } from "@slipway/deploy";
-import { printable } from "@slipway/kinds/operations";
+import { findSharedReads, printable } from "@slipway/kinds/operations";
 import type { JsonObject, KubeClient } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 import { deletedRefs } from "../plan/format-plan.ts";
@@ -16,7 +16,7 @@ export async function withEdits(
   client: KubeClient,
   host: CliHost,
 ): Promise<KindSection | undefined> {
-  const edited = await addEdits(section, plan, client, host);
+  const edited = await addReaders(await addEdits(section, plan, client, host), plan, client, host);
   const recreated = changesOf(plan).flatMap(({ action, target }) => (action === "recreate" ? [target.ref] : []));
   const notes = await noteDeletedData([...recreated, ...deletedRefs(plan.removals)], client, host.interrupted);
   if (notes.length === 0) return edited;
@@ -25,6 +25,21 @@ export async function withEdits(
     return { ...shown, notes: [...notes, ...shown.notes] };
   };
   return sectionOf(edited?.subjects ?? [], edited?.data ?? {}, show);
+}
+
+async function addReaders(
+  section: KindSection | undefined,
+  plan: Plan,
+  client: KubeClient,
+  host: CliHost,
+): Promise<KindSection | undefined> {
+  const written = changesOf(plan).flatMap(({ action, target }) => (action === "unchanged" ? [] : target.ref));
+  const readers = await findSharedReads([...written, ...deletedRefs(plan.removals)], client, host.interrupted);
+  if (readers.length === 0) return section;
+  const withoutWaves = readers.map(({ kind, text }) => `${kind}: ${text}`);
+  const subject = { title: "what kinds read", heading: "", instances: [], withoutWaves, after: () => [] };
+  const data = { ...section?.data, readers: readers.map((each) => ({ ...each })) };
+  return sectionOf([...(section?.subjects ?? []), subject], data, section?.show ?? ((whole) => whole));
 }
 
 async function addEdits(

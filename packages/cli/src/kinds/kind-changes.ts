@@ -6,6 +6,7 @@ import { type KindDefinition, kindDefinitionKind } from "@slipway/kinds/definiti
 import {
   assertFormatsServed,
   assertKindsServed,
+  describeSettings,
   followRollout,
   isKindDefinition,
   printable,
@@ -37,6 +38,7 @@ interface Previewed {
   readonly definition: KindDefinition;
   readonly preview: KindPreview;
   readonly gains: readonly string[];
+  readonly withoutWaves: readonly string[];
 }
 
 export interface KindChanges {
@@ -94,6 +96,7 @@ export async function previewKinds(
     const onProgress = printingCounts(definition.spec.kind, host);
     previewed.unshift({
       definition,
+      withoutWaves: await describeSettings(definition, objects, lister, signal),
       gains: await readGains(definition.metadata.name ?? "", objects, client, signal),
       preview: await previewKind(definition, client, renderer, { signal, onProgress, released, input, outer, lister }),
     });
@@ -106,9 +109,10 @@ export async function previewKinds(
       .map((each) => ({ ...each, preview: { ...each.preview, ...(schedule && { schedule }) } }));
   });
   const pending: JsonObject[] = [];
-  const data = kinds.map(({ definition, preview }) => ({
+  const data = kinds.map(({ definition, preview, withoutWaves }) => ({
     definition: definition.metadata.name,
     ...preview,
+    ...(withoutWaves.length > 0 && { withoutWaves }),
     moving: preview.moving.map(({ effects: _, ...shown }) => shown),
   }));
   return {
@@ -119,7 +123,7 @@ export async function previewKinds(
     areAlone: hasOnlyKinds(compiled),
     adoptsFrom: ({ name }) => released.some(({ metadata }) => setNameOf(metadata.name ?? "") === name),
     section: sectionOf(
-      kinds.map(({ definition, preview, gains }, index): Subject => {
+      kinds.map(({ definition, preview, gains, withoutWaves }, index): Subject => {
         const { kind } = definition.spec;
         return {
           ...{
@@ -129,6 +133,7 @@ export async function previewKinds(
             total: preview.total,
           },
           ofKind: { Failures: preview.refusals.length > 0 ? ["its definition is refused"] : [], Rights: gains },
+          withoutWaves: withoutWaves.map((text) => `${kind}: ${text}`),
           before: formatWiderRights(definition.spec),
           after: (options) => [
             ...afterInstances(kind, preview, options),

@@ -1,5 +1,11 @@
 /** Prints what the operations on kinds report. */
-import { countInstances, prepareReturn, printable, type WaitOptions } from "@slipway/kinds/operations";
+import {
+  countInstances,
+  findUndoCommands,
+  prepareReturn,
+  printable,
+  type WaitOptions,
+} from "@slipway/kinds/operations";
 import type { Compiled, KubeClient } from "@slipway/objects";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
@@ -44,6 +50,13 @@ export async function prepareKindRollback(
     });
     return exitCode;
   };
+}
+
+/** Follows a rollback to these objects that cannot work. */
+export async function offerUndo(compiled: readonly Compiled[], client: KubeClient, host: CliHost): Promise<void> {
+  const commands = await findUndoCommands(compiled, client, host.interrupted);
+  const advice = `To take back only the latest code, and keep the present schemas and rights, run: ${commands.join(", and ")}`;
+  if (commands.length > 0) printingProgress(client, host).onProgress(advice);
 }
 
 /** Says how far the preview of a kind has come. The pauses double from five seconds to a minute, so that the output stays short. */

@@ -1,7 +1,15 @@
 /** `slipway kinds approve`, `pause`, `undo` and `resume`. */
 
 import { connect } from "@slipway/deploy/node";
-import { approveKind, pauseKind, printable, type RolloutChange, resumeKind, undoKind } from "@slipway/kinds/operations";
+import {
+  approveKind,
+  findUndone,
+  pauseKind,
+  printable,
+  type RolloutChange,
+  resumeKind,
+  undoKind,
+} from "@slipway/kinds/operations";
 import type { KubeClient } from "@slipway/objects";
 import { remedy } from "@slipway/objects/facts";
 import type { EnvironmentList } from "../environment/flags.ts";
@@ -11,6 +19,7 @@ import type { CliHost } from "../host.ts";
 import { listSome } from "./format-preview.ts";
 import { printingProgress, reportFailure } from "./progress.ts";
 import { printTerminations } from "./terminations.ts";
+import { printUndoPlan } from "./undo-plan.ts";
 
 export interface RolloutFlags extends ConnectionFlags, EnvironmentList {
   readonly wait: boolean;
@@ -18,11 +27,22 @@ export interface RolloutFlags extends ConnectionFlags, EnvironmentList {
   readonly skip?: readonly string[];
   readonly revision?: string;
   readonly now?: boolean;
+  readonly dryRun?: boolean;
   readonly release?: boolean;
 }
 
+/** Tenants may be down, so an undo waits no longer than this for its plan, in milliseconds. */
+const planLimitMs = 8_000;
+
 export async function runUndo(name: string, flags: RolloutFlags, host: CliHost): Promise<ExitCode> {
   await using client = await connect(connectOptions(flags, host));
+  const scope = await findUndone(name, flags, { client, signal: host.interrupted });
+  await printUndoPlan(scope, client, host, flags.dryRun ? undefined : Math.min(planLimitMs, flags.timeout * 1000));
+  if (scope.spared.length > 0) {
+    const advice = `To undo all of it: ${remedy("Undo", `${scope.undone[0]?.spec.kind} --release`)}`;
+    host.stderr.write(`warning: its release also has ${listSome(scope.spared)}, whose new code stays. ${advice}\n`);
+  }
+  if (flags.dryRun) return exitCodes.success;
   const changes = await undoKind(name, flags, printingProgress(client, host));
   for (const { kind, revision, restored } of changes)
     host.stdout.write(`${kind}: revision ${revision} is withdrawn, and its instances return to ${restored}\n`);
@@ -30,14 +50,11 @@ export async function runUndo(name: string, flags: RolloutFlags, host: CliHost):
     const advice = "Undo goes back only one step; to go further, apply the older code.";
     host.stderr.write(`warning: that revision was already withdrawn. ${advice}\n`);
   }
-  const [{ kind, spared } = { kind: name, spared: [] }] = changes;
-  if (spared.length > 0) {
-    const advice = `To undo all of it: ${remedy("Undo", `${kind} --release`)}`;
-    host.stderr.write(`warning: its release also has ${listSome(spared)}, whose new code stays. ${advice}\n`);
-  }
   const exitCode = await follow(changes, flags, client, host);
   if (exitCode !== exitCodes.success)
-    host.stderr.write("An undo restores no schema. If the earlier code needs an earlier one, use slipway rollback.\n");
+    host.stderr.write(
+      "An undo restores no schema and no right. If the earlier code needs those, use slipway rollback.\n",
+    );
   return exitCode;
 }
 

@@ -1,6 +1,7 @@
 /** The parts of a plan that are about instances. Those of several clusters are shown together. */
 import type { Plan } from "@slipway/deploy";
 import type { InstancePreview } from "@slipway/kinds/controller";
+import { printable } from "@slipway/kinds/operations";
 import type { JsonObject } from "@slipway/objects";
 import { groupBy } from "@slipway/objects/facts";
 import type { FormatPlanOptions, PlanSection } from "../plan/format-plan.ts";
@@ -17,6 +18,8 @@ export interface Subject {
   /** The number of instances, including those that do not move. @default those in `instances` */
   readonly total?: number | undefined;
   readonly ofKind?: OfKind | undefined;
+  /** What reaches all instances at once. None of it is ever left out. */
+  readonly withoutWaves?: readonly string[] | undefined;
   /** Whole lines that come before and after the instances. */
   readonly before?: string | undefined;
   after(options: Style): readonly string[];
@@ -45,7 +48,11 @@ export function sectionOf(subjects: readonly Subject[], data: JsonObject, show: 
 }
 
 export function summariesOf(parts: readonly Part<readonly Subject[]>[]): readonly Line[] {
-  return byTitle(parts).flatMap((some) => summaryLines(some[0].value.title, some));
+  const atOnce = parts.map(({ of, value }) => {
+    const facts = value.flatMap(({ withoutWaves = [] }) => withoutWaves).map((text) => `  ${printable(text)}`);
+    return { of, value: facts.length === 0 ? [] : ["At once, without waves", ...facts] };
+  });
+  return [...byTitle(parts).flatMap((some) => summaryLines(some[0].value.title, some)), ...foldTextsOf(atOnce)];
 }
 
 export function detailsOf(parts: readonly Part<readonly Subject[]>[], style: Style): readonly Line[] {

@@ -8,7 +8,7 @@ import { createRecorder, type HistoryFlags } from "../flags/history-flags.ts";
 import type { ClusterAccess, PlanFlags } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { readKindRevisions, setbackOf } from "../kinds/kind-history.ts";
-import { prepareKindRollback } from "../kinds/progress.ts";
+import { offerUndo, prepareKindRollback } from "../kinds/progress.ts";
 import { formatError } from "../output/error.ts";
 import { printPlan } from "../plan/format-plan.ts";
 import type { RunFlags } from "./launch.ts";
@@ -53,6 +53,7 @@ export async function planRollback(revision: Revision, { cluster, flags, options
   host.stdout.write(
     printPlan(plan, flags.output, { hasColors: host.hasColors, now: host.server.now(), destination, section }),
   );
+  if (isBlocked) await offerUndo(compiled, client, host);
   return isBlocked ? exitCodes.failure : exitCodes.success;
 }
 
@@ -73,6 +74,7 @@ export async function rollBack(
     turn,
     host,
   });
+  if (exitCode === exitCodes.failure) await offerUndo(compiled, cluster.client, host);
   if (exitCode !== exitCodes.success || awaitInstances === undefined) return exitCode;
   return awaitInstances(flags.timeout * 1000);
 }

@@ -46,7 +46,7 @@ export function formatComment(heading: string, sums: string, lines: readonly Com
 }
 
 /** What a reviewer must not miss comes first: the cluster and the summary, what is blocked, what is lost, notes, and other objects. */
-const priorities = [/^Cluster: /, /^!/, /^[-±]/, /^ {2}note: /, /^\S/, /^/];
+const priorities = [/^Cluster: /, /^!/, /^[-±]/, /^ {2}(?:note|warning): /, /^\S/, /^/];
 
 /** Returns the most important lines that fit into a comment, in their order. */
 function fit(lines: readonly CommentLine[]): string[] {

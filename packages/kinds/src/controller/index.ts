@@ -11,6 +11,7 @@ export { type AdoptionPreview, previewAdoption } from "./definitions/preview-ado
 export { type EditPreview, previewEdits } from "./definitions/preview-edits.ts";
 export { type KindPreview, previewKind } from "./definitions/preview-kind.ts";
 export { previewRelease } from "./definitions/preview-schedule.ts";
+export { previewUndo } from "./definitions/preview-undo.ts";
 export type { ChildChange } from "./rollouts/describe-plan.ts";
 export type { InstancePreview } from "./rollouts/preview.ts";
 export { findRevision, revisionOf } from "./rollouts/revisions.ts";

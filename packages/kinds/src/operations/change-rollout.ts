@@ -50,10 +50,7 @@ export async function undoRollout(
   );
   const withdrawn = withdrawnAfterUndo(definition as KindDefinition, instances ?? recorded); // its schema is in the CRD
   const restored = lastCompleted(definition, withdrawn);
-  if (restored === undefined) {
-    const fact = "no earlier revision was ever rolled out completely, so there is nothing to go back to";
-    throw new SlipwayError(`${describe(definition)}: ${fact}. Apply corrected code instead.`, { code: "USAGE" });
-  }
+  if (restored === undefined) refuseUndo(definition);
   await client.patch(refOf(definition), setWithdrawn(definition, withdrawn), { fieldManager, signal });
   return { withdrawn: latest, restored };
 }
@@ -210,6 +207,11 @@ function writeRollout(
     { op: "add", path: "/status/rollout", value: withOutdatedGate(rollout) } as const,
   ];
   return client.patch({ ...refOf(definition), subresource: "status" }, operations, { fieldManager, signal });
+}
+
+export function refuseUndo(definition: KubernetesObject): never {
+  const fact = "no earlier revision was ever rolled out completely, so there is nothing to go back to";
+  refuse(definition, `${fact}. Apply corrected code instead.`);
 }
 
 function refuse(definition: KubernetesObject, fact: string): never {

@@ -1,6 +1,13 @@
 /** Recognizing and watching KindDefinitions. */
 
-import { type GroupVersionKind, type JsonObject, type KubeClient, parseApiVersion, textAt } from "@slipway/objects";
+import {
+  type GroupVersionKind,
+  type JsonObject,
+  type KubeClient,
+  type KubernetesObject,
+  parseApiVersion,
+  textAt,
+} from "@slipway/objects";
 import { statusOf } from "../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
 import { watchUntil } from "./watch-until.ts";
@@ -20,6 +27,13 @@ export async function instanceKindOf(
     (each) => each.group === group && each.kind === kind,
   );
   return { group, kind, version: (served.find((each) => each.version === version) ?? served[0])?.version ?? version };
+}
+
+export async function listInstances(
+  definition: KindDefinition,
+  { client, signal }: { readonly client: KubeClient; readonly signal: AbortSignal },
+): Promise<readonly KubernetesObject[]> {
+  return (await client.list(await instanceKindOf(definition, client, signal), { signal })).items;
 }
 
 /** {@link watchUntil} for one definition, which is `undefined` once it is gone. */

@@ -9,7 +9,7 @@ import { isPaused, type RolloutInstance, rolloutInstanceOf } from "../rollout-mo
 import { linkedWith, nameOf } from "../rollout-model/links.ts";
 import { describeReturn } from "../rollout-model/return.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
-import { instanceKindOf, isKindDefinition } from "./definitions.ts";
+import { instanceKindOf, isKindDefinition, listInstances } from "./definitions.ts";
 import { readMembers, unlessUnreadable } from "./read-linked.ts";
 import { keyOf, watchUntil } from "./watch-until.ts";
 
@@ -23,20 +23,27 @@ export async function prepareReturn(
 ): Promise<(timeoutMs: number, onFailure: (kind: string, failure: string) => void) => Promise<void>> {
   const { client, signal } = options;
   const objects = compiled.map(({ value }) => value.toJSON()).filter(isJsonObject);
-  const kinds: { definition: KindDefinition; left: string; moved: readonly KubernetesObject[] }[] = [];
+  const kinds: { definition: KindDefinition; left: string; before: readonly KubernetesObject[] }[] = [];
   for (const definition of objects.filter(isKindDefinition)) {
     const present = await client.get(refOf(definition), { signal });
     const left = textAt(present, "status", "revision");
     if (left === "") continue;
-    const { items } = await client.list(await instanceKindOf(present as KindDefinition, client, signal), { signal });
-    kinds.push({ definition, left, moved: items.filter((instance) => revisionNameOf(instance) === left) });
+    kinds.push({ definition, left, before: await listInstances(present as KindDefinition, options) });
   }
   return async (timeoutMs, onFailure) => {
-    for (const { definition, left, moved } of kinds) {
+    for (const { definition, left, before } of kinds) {
       const present = ((await client.get(refOf(definition), { signal })) ?? definition) as KindDefinition;
       const { revision: stable = "", rollout } = statusOf(present);
-      if (stable === left || rollout?.gate !== undefined) continue; // the run has said who is still to come
-      const staying = await announceStaying(present, left, options);
+      if (stable === left) continue;
+      const now = new Map((await listInstances(present, options)).map((each) => [keyOf(each), revisionNameOf(each)]));
+      const moved = before.filter(
+        (each) => revisionNameOf(each) === left || (revisionNameOf(each) !== stable && now.get(keyOf(each)) === stable),
+      );
+      // At a gate, the run has said who is still to come. A withdrawn revision is left without one.
+      const staying =
+        rollout?.gate === undefined || withdrawnOf(present).includes(left)
+          ? await announceStaying(present, left, options)
+          : new Set([...now].flatMap(([key, revision]) => (revision === stable ? [] : key)));
       const failure = await followReturn(
         definition,
         { stable, withdrawn: [left] },
@@ -105,6 +112,11 @@ export async function followReturn(
     return progress.hasEnded || undefined;
   };
   const kind = await instanceKindOf(definition, client, options.signal);
+  // A tree that an earlier undo has left is judged again, because this command may have removed the cause.
+  if (moved.some(wouldStall))
+    await whileControllerRuns({ ...options, timeoutMs: Math.min(options.timeoutMs, rejudgeMs) }, (signal) =>
+      watchUntil(client, kind, { signal }, (all) => ![...all.values()].some(wouldStall) || undefined),
+    );
   const hasEnded = await whileControllerRuns(options, (signal) => watchUntil(client, kind, { signal }, decide));
   for (const { message } of kept.slice(0, 5)) onProgress(`${definition.spec.kind}: ${message}`);
   if (kept.length > 5) onProgress(`${definition.spec.kind}: ${kept.length - 5} more StatefulSets keep their replicas`);
@@ -163,8 +175,16 @@ export async function followAncestors(
 /** The time that an ancestor gets on top of its own deadline, in milliseconds. */
 const recoveryMs = 10_000;
 
+/** The time that the controller gets to revise its verdict on a tree, in milliseconds. */
+const rejudgeMs = 20_000;
+
+function wouldStall(instance: KubernetesObject): boolean {
+  return storedFindingsOf(instance).some(({ reason }) => reason === "UndoWouldStall");
+}
+
 function whyLeft(instance: KubernetesObject): string | undefined {
-  return storedFindingsOf(instance).find(({ reason }) => reason === "UndoDeclined")?.message;
+  return storedFindingsOf(instance).find(({ reason }) => reason === "UndoDeclined" || reason === "UndoWouldStall")
+    ?.message;
 }
 
 function isLeft(instance: KubernetesObject): boolean {

@@ -27,5 +27,6 @@ export { readKind, readKindStatus, readKinds } from "./read-kinds.ts";
 export { releaseAccounts } from "./release-accounts.ts";
 export { setUpController } from "./set-up-controller.ts";
 export { explainUnattended, findUnpublishedKinds } from "./unattended-instances.ts";
-export { type RolloutChange, resumeKind, undoKind } from "./undo-and-resume.ts";
+export { findUndoCommands, findUndone, type RolloutChange, resumeKind, undoKind } from "./undo-and-resume.ts";
 export { watchUntil } from "./watch-until.ts";
+export { describeSettings, findSharedReads } from "./without-waves.ts";

@@ -1,22 +1,22 @@
 /** Undoing and resuming the rollout of a kind that a user has named, or its whole release. */
-import { SlipwayError } from "@slipway/objects";
+import { type Compiled, isJsonObject, type KubeClient, type KubernetesObject, SlipwayError } from "@slipway/objects";
 import { remedy } from "@slipway/objects/facts";
 import { isLatestWithdrawn, statusOf, withdrawnOf } from "../definition/definition-status.ts";
-import type { KindDefinition } from "../definition/kind-definition.ts";
+import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
 import { lastCompleted } from "../rollout-model/assignment.ts";
 import { rolloutInstanceOf } from "../rollout-model/instance.ts";
-import { nameOf } from "../rollout-model/links.ts";
+import { linkedWith, nameOf } from "../rollout-model/links.ts";
 import { withdrawnAfterUndo } from "../rollout-model/return.ts";
 import { firstReleaseOf, latestStatusOf, resumableRollout } from "../rollout-model/rollout.ts";
 import { releaseOf } from "../scheduler/membership.ts";
 import type { WaitOptions } from "./await-controller.ts";
-import { resumeRollout, undoRollout } from "./change-rollout.ts";
-import { instanceKindOf } from "./definitions.ts";
+import { refuseUndo, resumeRollout, undoRollout } from "./change-rollout.ts";
+import { isKindDefinition, listInstances } from "./definitions.ts";
 import { changeDefinition, findRelease, type Scope } from "./find-definition.ts";
 import { followAncestors, followReturn, revisionNameOf } from "./follow-return.ts";
-import { followRollout } from "./follow-rollout.ts";
-import { readMembers } from "./read-linked.ts";
+import { followRollout, hasSameCode } from "./follow-rollout.ts";
+import { readMembers, unlessUnreadable } from "./read-linked.ts";
 
 export interface RolloutChange {
   /** Of the definition. */
@@ -41,10 +41,30 @@ export async function undoKind(
   scope: Scope,
   options: Omit<WaitOptions, "timeoutMs">,
 ): Promise<readonly Undo[]> {
-  const { definition, linked, release } = await findRelease(name, scope, options.client, options.signal);
-  const hasEarlier = (each: KindDefinition): boolean =>
-    lastCompleted(each, [...withdrawnOf(each), revisionNameOf(each)]) !== undefined;
-  const undone = release.some(hasEarlier) ? release.filter(hasEarlier) : [definition];
+  const { undone, linked, spared } = await findUndone(name, scope, options);
+  // The controller judges a tree by all of its withdrawn kinds, so no long list comes between the writes.
+  const lists = await Promise.all(undone.map((each) => listInstances(each, options)));
+  const changes: Undo[] = [];
+  for (const [index, each] of [...undone.entries()].toReversed())
+    changes.unshift({ ...(await undoOne(each, lists[index] ?? [], linked, options)), spared });
+  return changes;
+}
+
+/** What an undo acts on. Inner kinds come first. */
+export interface UndoScope extends Pick<Undo, "spared"> {
+  readonly undone: readonly KindDefinition[];
+  readonly linked: readonly KindDefinition[];
+}
+
+/** @throws {SlipwayError} `USAGE` if there is nothing to go back to, or only for half of a release. */
+export async function findUndone(
+  name: string,
+  scope: Scope,
+  { client, signal }: Pick<WaitOptions, "client" | "signal">,
+): Promise<UndoScope> {
+  const { definition, linked, release } = await findRelease(name, scope, client, signal);
+  const undone = release.filter(hasEarlier);
+  if (undone.length === 0) refuseUndo(definition);
   if (scope.release)
     assertWhole(
       definition,
@@ -53,9 +73,34 @@ export async function undoKind(
   const spared = releaseOf(definition, linked)
     .filter((each) => !undone.includes(each) && !isLatestWithdrawn(each) && hasEarlier(each))
     .map(({ spec }) => spec.kind);
-  const changes: Undo[] = [];
-  for (const each of undone.toReversed()) changes.unshift({ ...(await undoOne(each, linked, options)), spared });
-  return changes;
+  return { undone, linked, spared };
+}
+
+function hasEarlier(definition: KindDefinition): boolean {
+  return lastCompleted(definition, [...withdrawnOf(definition), revisionNameOf(definition)]) !== undefined;
+}
+
+/** For a rollback to these objects that has not worked: the commands that would still take back the code of its kinds. */
+export async function findUndoCommands(
+  compiled: readonly Compiled[],
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const wanted = compiled
+    .map(({ value }) => value.toJSON())
+    .filter(isJsonObject)
+    .filter(isKindDefinition);
+  const listed =
+    wanted.length === 0 ? undefined : await client.list(kindDefinitionKind, { signal }).catch(unlessUnreadable);
+  const all = (listed?.items ?? []).filter(isKindDefinition);
+  const ahead = all
+    .filter((each) => hasEarlier(each) && !isLatestWithdrawn(each))
+    .filter((each) => wanted.some((other) => nameOf(other) === nameOf(each) && !hasSameCode(other.spec, each.spec)));
+  const targets = ahead.map((each) => {
+    const release = releaseOf(each, linkedWith(each, all));
+    return release.length > 1 ? `${release.at(-1)?.spec.kind} --release` : each.spec.kind;
+  });
+  return [...new Set(targets)].map((target) => remedy("Undo", target));
 }
 
 /** Once another kind of a completed release has gone on, an undo would take back half of that release, from all tenants at once. */
@@ -74,11 +119,11 @@ function assertWhole(definition: KindDefinition, others: readonly KindDefinition
 
 async function undoOne(
   definition: KindDefinition,
+  items: readonly KubernetesObject[],
   linked: readonly KindDefinition[],
   options: Omit<WaitOptions, "timeoutMs">,
 ): Promise<Omit<Undo, "spared">> {
   const { client, signal } = options;
-  const { items } = await client.list(await instanceKindOf(definition, client, signal), { signal });
   const instances = items.map(rolloutInstanceOf);
   const { withdrawn, restored, left } = await changeDefinition(nameOf(definition), client, signal, async (found) => ({
     ...(await undoRollout(found, client, { signal, instances })),

@@ -23,6 +23,7 @@ export type Finding = Circumstances &
     | Found<"InstallSkipped", "hooks" | "command">
     | Found<"UndoDeclined", "claims" | "command">
     | Found<"VerificationFailed", "name" | "message">
+    | Found<"UndoWouldStall", "tree" | "message">
     | Found<"NameUnusable", "message">
     | About<"ReplicasKept", "replicas" | "rendered" | "claims">
     | About<"Contested", "field" | "holder" | "times">

@@ -17,6 +17,7 @@ import { loadRevisions } from "../rollouts/revisions.ts";
 import type { Transition } from "../transition.ts";
 import { GrantKeeper } from "./grant-keeper.ts";
 import { type InstanceProblems, problemsOf } from "./instance-problems.ts";
+import { UndoGuard } from "./undo-guard.ts";
 
 export interface KindsControllerOptions {
   /** Has the controller's own rights. Children are written by impersonating each kind's ServiceAccount. */
@@ -68,6 +69,10 @@ export class KindRunners implements AsyncDisposable {
   readonly #listener: InstanceListener;
   readonly #shared = { readBudget: new ReadBudget(), recentLists: new RecentLists() };
   readonly #running = new Map<string, KindRunner>();
+  readonly #undoGuard = new UndoGuard(
+    () => this.#cluster.objects(kindDefinitionKind).all() as readonly KindDefinition[], // by their CRD
+    (name) => this.get(name)?.controller,
+  );
 
   constructor(options: KindsControllerOptions, cluster: CachedClient, listener: InstanceListener) {
     this.#options = options;
@@ -143,7 +148,7 @@ export class KindRunners implements AsyncDisposable {
 
   #start(name: string, state: KindState, stored: KindDefinition): KindRunner {
     const { client, host, renderer, workers = 16, onPass, onTransition, onError } = this.#options;
-    const controller = new InstanceController(state, loadRevisions(stored, this.#cluster), {
+    const controller: InstanceController = new InstanceController(state, loadRevisions(stored, this.#cluster), {
       client,
       childClient: client.as({ name: kindUser(name), groups: ["system:authenticated"] }),
       host,
@@ -155,6 +160,7 @@ export class KindRunners implements AsyncDisposable {
       shared: this.#shared,
       grants: this.grants.store,
       onSeen: (id) => this.grants.noteInstance(id),
+      guardUndo: (instance) => this.#undoGuard.findHindrance({ instance, controller }),
       onMarked: (child) => this.grants.noteChild(name, child),
       onDataDeleted: this.#options.onDataDeleted,
       onTransition,

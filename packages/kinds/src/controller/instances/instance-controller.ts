@@ -4,6 +4,7 @@ import { conditionOf, formatJson, jsonEquals, type KubernetesObject, memberAt, t
 import { storesFindings } from "../../definition/instance-crd.ts";
 import { instanceLabel, parseKey } from "../../definition/names.ts";
 import type { Reason } from "../../definition/outcome.ts";
+import type { Finding } from "../../record/findings.ts";
 import { instanceIdOf, parentOf } from "../../record/parent.ts";
 import type { VerificationRequest } from "../../record/verifications.ts";
 import { type KindRevisions, nextRevisionOf, openWaveOf, revisionFor } from "../../rollout-model/assignment.ts";
@@ -22,7 +23,7 @@ import { sweep } from "./deletion/sweep.ts";
 import { InstanceMemories } from "./instance-memory.ts";
 import type { InstancePass } from "./instance-pass.ts";
 import { reconcileInstance } from "./pass.ts";
-import { type DeclinedUndo, declineUndo } from "./plan/decline-undo.ts";
+import { type DeclinedUndo, declineUndo, dueReturnOf } from "./plan/decline-undo.ts";
 import { type Report, reportInstance } from "./report-instance.ts";
 import { formatFindings } from "./status/store-findings.ts";
 import { delayAfterFailure, delayWhileWaiting, waitedBy } from "./timing.ts";
@@ -36,6 +37,8 @@ export interface InstanceControllerOptions extends KindOptions {
   readonly onSeen: (id: string) => void;
   /** Called after a pass over an instance with custom children or changed reads, which a rollout may be waiting for. */
   readonly onChildrenSeen: (key: string) => void;
+  /** Says why an instance does not leave its withdrawn revision, for the sake of its tree. @default all do */
+  readonly guardUndo?: ((instance: KubernetesObject) => Promise<Finding | undefined>) | undefined;
   readonly onMarked: (child: KubernetesObject) => void;
   readonly onPass: ((reason: Reason, seconds: number) => void) | undefined;
   readonly onTransition?: ((transition: Transition) => void) | undefined;
@@ -125,6 +128,10 @@ export class InstanceController implements AsyncDisposable {
       if (this.kind.instances.isComplete) options.onChange(key);
     });
     this.#queue.start();
+  }
+
+  get assigned(): KindRevisions {
+    return this.#assigned;
   }
 
   get queueLength(): number {
@@ -245,10 +252,7 @@ export class InstanceController implements AsyncDisposable {
   }
 
   async #takePass(key: string): Promise<number | undefined> {
-    const declined =
-      this.#assigned.withdrawn.length === 0
-        ? undefined
-        : await declineUndo(this.kind.instances.get(key), this.#assigned, this.kind, this.reader);
+    const declined = this.#assigned.withdrawn.length === 0 ? undefined : await this.#declineUndo(key);
     const loaded = this.#load(key, declined);
     const id = loaded?.parent.labels[instanceLabel] ?? instanceIdOf(parseKey(key), this.kind.name);
     this.#options.onSeen(id);
@@ -286,6 +290,17 @@ export class InstanceController implements AsyncDisposable {
     pass.memory.seenLookupChanges = pass.inputs.lookupChanges;
     if (custom.length > 0 || hasReadAnew) this.#options.onChildrenSeen(key);
     return this.#schedule(pass, report, written);
+  }
+
+  async #declineUndo(key: string): Promise<DeclinedUndo | undefined> {
+    const instance = this.kind.instances.get(key);
+    const due = instance && dueReturnOf(instance, this.#assigned);
+    if (instance === undefined || due === undefined) return undefined;
+    const forData = await declineUndo(instance, this.#assigned, this.kind, this.reader);
+    const hasLeft = textAt(instance, "status", "revision") === due.revision.name;
+    if (forData !== undefined || hasLeft) return forData;
+    const finding = await this.#options.guardUndo?.(instance);
+    return finding && { revision: due.present, finding };
   }
 
   /** Gathers what a pass needs from the caches. Returns `undefined` if the instance is gone. */
@@ -331,7 +346,7 @@ export class InstanceController implements AsyncDisposable {
         spec: formatJson(instance.spec ?? {}),
         revision:
           stable || declined || upcoming
-            ? `${revision?.name} ${this.#assigned.stable} ${upcoming?.name}`
+            ? `${revision?.name} ${this.#assigned.stable} ${upcoming?.name} ${declined?.finding.reason}`
             : revision?.name,
         definitionGeneration: kind.state.definition.metadata.generation,
         lookupChanges: memory.lookupChanges,

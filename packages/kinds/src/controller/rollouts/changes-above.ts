@@ -28,7 +28,11 @@ export class Above implements Inherited {
   readonly #touched: ObjectRef[];
   readonly #dropped: ReadonlySet<string>;
 
-  constructor({ changes, dropped }: PassPlan, { asker, secrets, knowsSecrets }: Inherited, outer: Above | undefined) {
+  constructor(
+    { changes, dropped }: Pick<PassPlan, "changes" | "dropped">,
+    { asker, secrets, knowsSecrets }: Inherited,
+    outer: Above | undefined,
+  ) {
     const written = changes.flatMap(({ action, target }) => (action === "unchanged" ? [] : target.ref));
     const gone = dropped.map(({ ref }) => ref);
     this.asker = asker;

@@ -52,7 +52,7 @@ export function withChildrenAfter(
   before: readonly KubernetesObject[],
   { targets, hooks }: PreparedPass,
   changes: readonly Change[],
-  { cause, checksCreations }: PassContext,
+  { cause, checksCreations, preview }: PassContext,
 ): BeforeAndAfter {
   const live = new Map(before.map((each) => [keyOf(each), each]));
   const unchanged = new Set(changes.flatMap(({ action, target }) => (action === "unchanged" ? target.key : [])));
@@ -61,10 +61,11 @@ export function withChildrenAfter(
   const gained = [...targets, ...hooks]
     .flatMap(({ body }) => mountsOf(body))
     .filter(({ claim }) => !had.has(formatObjectKey(claim)));
+  const keepsData = !checksCreations || preview?.asker === "undo";
   // A dropped workload that is never pruned goes on serving its data, unless another disk takes the place of its own.
   const lingers = (each: KubernetesObject): boolean =>
     (isKept(each) && isWorkload(refOf(each))) ||
-    (!checksCreations && !hasPruneConsent(each) && mountsOf(each).some(({ isFromTemplate }) => isFromTemplate));
+    (keepsData && !hasPruneConsent(each) && mountsOf(each).some(({ isFromTemplate }) => isFromTemplate));
   const keys = new Set(wanted.map(keyOf));
   const staying = before
     .filter((each) => !keys.has(keyOf(each)))

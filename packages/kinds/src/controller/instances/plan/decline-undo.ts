@@ -20,19 +20,30 @@ export interface DeclinedUndo {
   readonly finding: Finding;
 }
 
-/** Returns `undefined` unless an instance is due to leave a withdrawn revision, and the stable one would take it off its data. */
-export async function declineUndo(
-  instance: KubernetesObject | undefined,
+/** The withdrawn revision that an instance is due to leave, and the stable one. */
+export function dueReturnOf(
+  instance: KubernetesObject,
   assigned: KindRevisions,
-  kind: RunningKind,
-  reader: Reader,
-): Promise<DeclinedUndo | undefined> {
-  if (instance === undefined || instance.metadata.deletionTimestamp || isPaused(instance)) return undefined;
+): Readonly<Record<"present" | "revision", Revision>> | undefined {
+  if (instance.metadata.deletionTimestamp || isPaused(instance)) return undefined;
   const { revisions, withdrawn, stable } = assigned;
   const applied = appliedRevisionOf(instance) || (revisionBeforeRestore(instance, assigned) ?? "");
   const [present, revision] = [revisions.get(applied), revisions.get(stable)];
   if (!present || !revision || !withdrawn.includes(present.name)) return undefined;
   if (revisionFor(instance, assigned, [...revisions.keys()]) !== stable) return undefined;
+  return { present, revision };
+}
+
+/** Returns `undefined` unless an instance is due to leave a withdrawn revision, and the stable one would take it off its data. */
+export async function declineUndo(
+  instance: KubernetesObject,
+  assigned: KindRevisions,
+  kind: RunningKind,
+  reader: Reader,
+): Promise<DeclinedUndo | undefined> {
+  const due = dueReturnOf(instance, assigned);
+  if (due === undefined) return undefined;
+  const { present, revision } = due;
   const request = requestFor(instance, revision, kind);
   if (request.cached.every((each) => mountsOf(each).length === 0)) return undefined;
   try {

@@ -113,6 +113,11 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
     says: (it) =>
       `${it.from ? formatReference(it.from) : "It"} stays on the withdrawn revision, because the undo would unmount the claim ${it.claims}. Publish a revision that mounts it. Only if its data is to be left behind, run ${it.command}`,
   },
+  UndoWouldStall: {
+    followsAny: true,
+    says: (it) =>
+      `It stays on the withdrawn revision until slipway rollback or a fix, because the earlier code would stall ${it.tree} with ${it.message}`,
+  },
   ChildGone: { followsAny: true, says: nameOf, lists: after("Gone, and not repaired during a deletion:") },
   HookSkippable: {
     followsAny: true,

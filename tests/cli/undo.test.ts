@@ -1,0 +1,128 @@
+/** The plan of `kinds undo`, and what it and `rollback` do when the way back is closed. */
+import { once } from "node:events";
+import { expect, onTestFinished, test } from "vitest";
+import { configMap, isReady, kindCluster } from "./kind-cluster.ts";
+
+const { folder, client, front, run, order, valueIn } = await kindCluster();
+let count = 0;
+
+const module = (kind: string, properties: object, body: string, more = "") =>
+  folder.kind(
+    `${kind}-${count++}.ts`,
+    `kind: "${kind}", spec: ${JSON.stringify({ type: "object", properties })}, ${more} render(chart, { name, spec, lookup }) { ${body} }`,
+  );
+const publish = (set: string, ...modules: string[]) => run(0, "apply", ...modules, "--set", set, "--yes");
+const text = { type: "string" };
+
+test("the plan names the changes and the defaults that stay, and --dry-run changes nothing", async () => {
+  const site = (port: number, ingressClassName?: string) => {
+    const spec = { ingressClassName, defaultBackend: { service: { name: "web", port: { number: 80 } } } };
+    const route = { apiVersion: "networking.k8s.io/v1", kind: "Ingress", metadata: { name: "site" }, spec };
+    const body = `${configMap("name", `"${port}"`)} new ApiObject(chart, "route", ${JSON.stringify(route)});`;
+    return module(
+      "Site",
+      { port: { type: "integer", default: port } },
+      body,
+      'creates: ["configmaps", "ingresses.networking.k8s.io"],',
+    );
+  };
+  await publish("site", site(8080));
+  await order("Site", "site");
+  expect(await run(2, "kinds", "undo", "Site", "--dry-run")).toContain("nothing to go back to");
+  await publish("site", site(80, "other"));
+  const plan = await run(0, "kinds", "undo", "Site", "--dry-run");
+  expect(plan).toContain('data.value: "80" → "8080"');
+  expect(plan).toMatch(/Not taken back\n.*default of spec.port goes from 8080 to 80\n.*without spec.ingressClassName/);
+  expect(await run(0, "kinds", "status", "Site")).not.toMatch(/withdrawn/i);
+});
+
+test.for(["Slow", "Denied"])("a preview that is %s does not hold up the undo", async (kind) => {
+  const name = kind.toLowerCase();
+  await publish(name, module(kind, {}, configMap("name", '"old"')));
+  await order(kind, name);
+  await publish(name, module(kind, {}, configMap("name", '"new"')));
+  const { handle } = front;
+  const over = new AbortController();
+  onTestFinished(() => {
+    front.handle = handle;
+    over.abort();
+  });
+  front.handle = async (request) => {
+    if (!request.url.includes("controllerrevisions")) return handle(request);
+    if (kind === "Slow") await once(over.signal, "abort");
+    return handle({
+      ...request,
+      headerLines: undefined,
+      headers: { ...request.headers, "impersonate-user": "nobody" },
+    });
+  };
+  expect(await run(0, "kinds", "undo", kind, "--no-wait", "--timeout", kind === "Slow" ? "1" : "60")).toContain(
+    "this plan is incomplete",
+  );
+  await expect.poll(() => valueIn(name)).toBe("old");
+});
+
+const nesting = (kind: string, inner: string, spec: string, value: string) =>
+  module(
+    kind,
+    { path: text },
+    `new ApiObject(chart, "inner", { apiVersion: "acme.example/v1", kind: "${inner}", metadata: { name }, spec: ${spec} }); ${configMap("name", value)}`,
+    `creates: ["configmaps", "${inner.toLowerCase()}s.acme.example"], reads: ["configmaps"],`,
+  );
+const inner = (value: string) => configMap('name + "-inner"', `"${value}"`);
+const valuesOf = async (name: string) => `${await valueIn(name)} ${await valueIn(`${name}-inner`)}`;
+
+test("a ready tree that the earlier code would stall stays whole, until a rollback", async () => {
+  await publish("shop", module("Store", { size: text, path: text }, inner("old")), nesting("Shop", "Store", "spec", '"old"'));
+  const [stuck] = await Promise.all([order("Shop", "stuck", { path: "/a" }), order("Shop", "free")]);
+  await publish("shop", module("Store", { size: text }, inner("new")), nesting("Shop", "Store", "{}", '"new"'));
+  const output = await run(1, "kinds", "undo", "Shop");
+  expect(output).toMatch(/error: .*slipway rollback.* would stall Shop default\/stuck/);
+  expect(await run(1, "kinds", "undo", "Store")).toContain("would stall Shop default/stuck");
+  expect([await valuesOf("stuck"), await valuesOf("free"), isReady(await stuck())]).toEqual([
+    "new new",
+    "old old",
+    true,
+  ]);
+  await run(0, "rollback", "--set", "shop", "--yes");
+  expect(await valuesOf("stuck")).toBe("old old");
+});
+
+test("a tree returns although its earlier code needs what the rest of it brings back", async () => {
+  const strict = 'lookup("configmaps", name + "-inner")?.data.value === "new" && spec.path ? JSON.parse("{") : "old"';
+  await publish("blog", module("Disk", {}, inner("old")), nesting("Blog", "Disk", "{}", strict));
+  await publish("blog", module("Disk", {}, inner("new")), nesting("Blog", "Disk", "{}", '"new"'));
+  await order("Blog", "blog", { path: "/a" });
+  await run(0, "kinds", "undo", "Blog", "--release", "--no-wait");
+  await expect.poll(() => valuesOf("blog")).toBe("old old");
+});
+
+test("a rollback that cannot work names the undo", async () => {
+  await publish("wiki", module("Wiki", {}, configMap("name", '"old"')));
+  await publish("wiki", module("Wiki", { theme: text }, configMap("name", '"new"')));
+  await order("Wiki", "wiki", { theme: "dark" });
+  for (const flag of ["--dry-run", "--yes"])
+    expect(await run(1, "rollback", "--set", "wiki", flag)).toContain("run: slipway kinds undo Wiki\n");
+  await run(0, "kinds", "undo", "Wiki");
+  expect(await valueIn("wiki")).toBe("old");
+});
+
+test("a rollback fails for a returned instance that is down, while another waits for its window", async () => {
+  const app = (value: string) =>
+    module(
+      "App",
+      {},
+      `if (lookup("configmaps", "fault")) throw new Error("down"); ${configMap("name", `"${value}"`)}`,
+      'reads: ["configmaps"],',
+    );
+  await publish("app", app("old"));
+  await publish("app", app("new"));
+  const day = new Date(Date.now() + 3 * 86_400_000).toUTCString().slice(0, 3);
+  const annotations = { "slipway/maintenance-window": `${day} 02:00-04:00 UTC` };
+  await client.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: "bank", annotations } });
+  const [down] = await Promise.all([order("App", "app"), order("App", "app", {}, "bank")]);
+  await client.create({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "fault", namespace: "default" } });
+  await expect.poll(async () => isReady(await down())).toBe(false);
+  expect(await run(1, "rollback", "--set", "app", "--yes")).toContain("earlier code either: default/app");
+  expect(await valueIn("app", "bank")).toBe("new");
+});
