@@ -1,9 +1,7 @@
 /** The platform team drops a right or a status field that running code still has, by a command or by a sync. */
-import { type KindDefinition, previewKind } from "@slipway/kinds/controller";
 import { type Live, messageOf, stateOf } from "../live.ts";
 import { definitionOf, type Publication, roles } from "./kind.ts";
 import { nameOf } from "./objects.ts";
-import { createRenderer } from "./renderer.ts";
 import { comeToRest, restartAtRest } from "./rest.ts";
 import { step } from "./steps.ts";
 import { order } from "./tenant.ts";
@@ -25,7 +23,8 @@ export const dropSteps = {
     weight: 0,
     draw: (random) => ({ statusField: random.pick(statusFields), by: random.pick(["command", "sync"]) }),
     async play(world, { statusField, by }) {
-      const refusals = by === "command" ? await plan(world, definitionOf({ ...world.published, statusField })) : [];
+      const refusals =
+        by === "command" ? await world.operator.plan(definitionOf({ ...world.published, statusField })) : [];
       if (refusals.length === 0) await world.publish({ statusField });
     },
   }),
@@ -51,7 +50,7 @@ export const dropSteps = {
       const next: Publication = { ...world.published, config: { release: 6, ...(crashes && { flaw: "crashes" }) } };
       const lacking = without(definitionOf(next), entry);
       if (by === "command") {
-        const refusals = await time.during(plan(world, lacking));
+        const refusals = await time.during(world.operator.plan(lacking));
         if (!refusals.join().includes(`"${entry}" must stay`)) world.fail(rule, `the plan drops ${entry}`);
         return;
       }
@@ -76,12 +75,6 @@ export const dropSteps = {
     },
   }),
 };
-
-async function plan(world: World, definition: Live): Promise<readonly string[]> {
-  const { refusals } = await previewKind(definition as KindDefinition, world.admin, createRenderer());
-  for (const refusal of refusals) world.log(`the plan refuses: ${refusal}`);
-  return refusals;
-}
 
 function without({ spec, ...rest }: Live, entry: string): Live {
   const [creates, reads] = [spec.creates, spec.reads].map((names: string[]) => names.filter((each) => each !== entry));

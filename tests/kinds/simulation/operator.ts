@@ -1,9 +1,10 @@
 /** The commands of the platform team. The checks know what it has decided from here, and not from a status. */
-import { pauseRollout, resumeRollout, undoRollout } from "@slipway/kinds/controller";
+import { type KindDefinition, pauseRollout, previewKind, resumeRollout, undoRollout } from "@slipway/kinds/controller";
 import { approveKind } from "@slipway/kinds/operations";
 import { conditionOf, SlipwayError } from "@slipway/objects";
 import type { Live } from "../live.ts";
 import { keyOf } from "./objects.ts";
+import { createRenderer } from "./renderer.ts";
 import type { World } from "./world.ts";
 
 /** About the rollout of one revision. */
@@ -61,6 +62,13 @@ export class Operator {
   /** Hears of each `resume` of a rollout that has stopped or waits for a proof. */
   onResume(listener: () => void): void {
     this.#resumeListeners.push(listener);
+  }
+
+  /** Returns why `plan` and `apply` refuse a definition. */
+  async plan(definition: Live): Promise<readonly string[]> {
+    const { refusals } = await previewKind(definition as KindDefinition, this.#world.admin, createRenderer());
+    for (const refusal of refusals) this.#world.log(`the plan refuses: ${refusal}`);
+    return refusals;
   }
 
   undo(): Promise<void> {

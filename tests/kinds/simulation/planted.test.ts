@@ -312,7 +312,7 @@ const faults: readonly Fault[] = [
   {
     name: "a rollout overlooks actions",
     file: "kinds/src/record/action-record.ts",
-    text: 'return actionRecordOf(instance)?.runs.find(({ state }) => state === "Running");',
+    text: 'return actionRecordOf(instance)?.runs.find(({ state, action }) => state === "Running" && !isVerification(action));',
     becomes: "return undefined;",
     breaks: "an instance with a running action joins no wave",
     history: duringAction(["publish", { release: 1 }, 0]),

@@ -97,7 +97,7 @@ export class WatchedMoves {
     this.#owed.delete(move);
   }
 
-  // reference/instances.md: "An instance proves a revision by taking its change and staying ready"
+  // reference/instances.md: "An instance proves a revision by taking its change, staying ready"
   #mayProve({ revision, from = "", changes, wasReady, atMs }: Move): boolean {
     const { moves, controller } = this.#world;
     const seesPods = (controller.lagsUntil.get("Deployment") ?? 0) < atMs;

@@ -23,6 +23,7 @@ test.for<[string, Scene, string[]]>([
   ],
   ["a child whose resource has left creates", { records: [recordOf(service)] }, ["Unreachable"]],
   ["that child, if an edit comes with it", { records: [recordOf(service)], by: ["tenant"] }, ["Unreachable"]],
+  ["that child while a value is missing", { records: [recordOf(service)], rendered: { extent: "unfinished" } }, []],
   ["that child after another revision", { records: left, by: ["revision"] }, ["Unreachable"]],
   ["that child after the next edit", { records: left, by: ["tenant"] }, ["Unreachable"]],
   ["one that an earlier release has left, after the next edit", { records: leftEarlier, by: ["tenant"] }, []],

@@ -10,13 +10,15 @@ import { isManagedBy } from "../../../record/owners.ts";
 import { resourceName, resourceOf } from "../cache/resources.ts";
 import { isByRevision } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
+import { isProvisional } from "../render/extent.ts";
 import { unwatched } from "../timing.ts";
 
 /**
  * The recorded children whose resource has left `creates`. The kind can neither see nor delete them, so they stay in the
  * record until the entry is back.
  */
-export function findUnreachable({ parent, cause, kind }: PassContext): readonly ChildRecord[] {
+export function findUnreachable({ parent, cause, rendered, kind }: PassContext): readonly ChildRecord[] {
+  if (isProvisional(rendered)) return []; // it keeps all records as they are, and may still want those children
   const [{ definition, kinds }, isEdited] = [kind.state, cause.by.has("tenant") || cause.by.has("parent")];
   return recordedChildren(parent.object).flatMap((child) => {
     const resource = resourceOf(refOfChild(child), kinds);
