@@ -63,6 +63,16 @@ describe.skipIf(helm === undefined)("the controller with a chart (needs helm)", 
     expect(await engines()).toEqual(["new-engine", "new-engine"]);
   });
 
+  test("verify runs the chart's tests, also a Pod with a random name, and a failing one stops a revision", async () => {
+    const verified = 'verify(new WebShop(chart, "shop", { values: { ...values, testExit: config.testExit ?? 0 } }));';
+    const shops = await platform().publish(kind("verified", verified).replace(/\.ts$/, ""));
+    await shops.ready();
+    expect(await shops.child(jobs, "shop-test-1")).toBeUndefined();
+    const definition = await shops.republish({ config: { testExit: 1 } });
+    await shops.reach(definition, "False RolloutStopped", "verify.shop passed before the move, and fails now");
+    for (const name of ["shop-test-1", "shop-test-2"]) expect(await shops.child(jobs, name)).toBeDefined();
+  });
+
   test("a new API reaches a chart only with a new revision", async () => {
     const shops = await publish();
     await shops.ready();

@@ -33,6 +33,11 @@ labels: { tier: web }
   "charts/db/Chart.yaml": "apiVersion: v2\nname: db\nversion: 1.0.0\n",
   "charts/db/values.yaml": "port: 5432\n",
   "templates/test.yaml": job("test", "test"),
+  "templates/tests/connection.yaml": `apiVersion: v1
+kind: Pod
+metadata: { name: "connection-{{ randAlpha 5 | lower }}", annotations: { helm.sh/hook: test-success } }
+spec: { containers: [{ name: main, image: busybox, command: [sh, -c, "exit {{ .Values.testExit | default 0 }}"] }] }
+`,
   "templates/migrate.yaml": `{{ if .Values.migrates }}\n${job("migrate", "post-install,post-upgrade")}{{ end }}`,
   "templates/all.yaml": `{{ if .Values.refuses }}{{ fail (print "bad password " .Values.auth.password) }}{{ end }}
 apiVersion: v1
@@ -96,9 +101,9 @@ export function useShopChart() {
         `${name}.ts`,
         `apiVersion: "test.example/v1", spec: { type: "object", additionalProperties: true }, status: { type: "object", properties: { host: { type: "string" } } },
 creates: ["configmaps", "secrets", "jobs.batch", "roles.rbac.authorization.k8s.io"],
-render(chart, { spec, secret, observed }) { const values = { auth: { password: secret("shop") }, ...spec };
+render(chart, { spec, secret, observed, config }) { const values = { auth: { password: secret("shop") }, ...spec };
 ${body} }`,
-        'import { JsonPatch } from "slipway/core"; import { WebShop } from "./imports/web-shop.ts";',
+        'import { JsonPatch } from "slipway/core"; import { verify } from "slipway/kinds"; import { WebShop } from "./imports/web-shop.ts";',
       ),
   };
 }
