@@ -69,8 +69,8 @@ describe.skipIf(helm === undefined)("the controller with a chart (needs helm)", 
     await shops.ready();
     expect(await shops.child(jobs, "shop-test-1")).toBeUndefined();
     const definition = await shops.republish({ config: { testExit: 1 } });
-    await shops.reach(definition, "False RolloutStopped", "verify.shop passed before the move, and fails now");
-    for (const name of ["shop-test-1", "shop-test-2"]) expect(await shops.child(jobs, name)).toBeDefined();
+    await shops.reach(definition, "False RolloutStopped, stalled", "verify.shop passed before the move, and fails now");
+    expect(await shops.child(jobs, "shop-test-2")).toMatchObject({ status: { succeeded: 1 } });
   });
 
   test("a new API reaches a chart only with a new revision", async () => {

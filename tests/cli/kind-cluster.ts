@@ -24,6 +24,7 @@ export async function kindCluster() {
   return {
     folder,
     client,
+    clock,
     front,
     /** Resolves to all that the command has printed. */
     async run(expected: number, ...args: string[]) {

@@ -18,6 +18,7 @@ import { type ConnectionFlags, connectOptions } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { listSome } from "./format-preview.ts";
 import { printingProgress, reportFailure } from "./progress.ts";
+import { verifyAgain } from "./run-command.ts";
 import { printTerminations } from "./terminations.ts";
 import { printUndoPlan } from "./undo-plan.ts";
 
@@ -51,10 +52,18 @@ export async function runUndo(name: string, flags: RolloutFlags, host: CliHost):
     host.stderr.write(`warning: that revision was already withdrawn. ${advice}\n`);
   }
   const exitCode = await follow(changes, flags, client, host);
-  if (exitCode !== exitCodes.success)
-    host.stderr.write(
-      "An undo restores no schema and no right. If the earlier code needs those, use slipway rollback.\n",
-    );
+  if (exitCode === exitCodes.success)
+    return flags.wait
+      ? await verifyAgain(
+          changes.map((each) => each.name),
+          client,
+          flags,
+          host,
+        )
+      : exitCode;
+  host.stderr.write(
+    "An undo restores no schema and no right. If the earlier code needs those, use slipway rollback.\n",
+  );
   return exitCode;
 }
 

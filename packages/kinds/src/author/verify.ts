@@ -45,6 +45,7 @@ function testsOf(construct: AnyConstruct): readonly ApiObject[] | undefined {
 function nameOf(job: AnyConstruct): string {
   const words = (text: string): string => `-${text}-`.toLowerCase().replace(/[^a-z0-9]+/g, "-");
   const path = job.node.path.slice(Chart.of(job).node.path.length);
-  const name = words(path).replace(words(currentRender("verify").name), "-");
+  const rest = words(path).replace(words(currentRender("verify").name), "-");
+  const name = rest === "-" ? words(path) : rest;
   return name.slice(-50).replace(/^-|-$/g, "") || "job";
 }
