@@ -5,7 +5,7 @@ import { ensureDebianTools, ensureKubernetes } from "../node/tools.ts";
 import { runProgram } from "../run-program.ts";
 import { ensureTarball, pack } from "../tarball.ts";
 import { ensureArchive } from "./archive.ts";
-import { busyboxLayer, helmLayer, ledgerLayer, memcachedLayer, postgresLayer, slipwayLayer } from "./layers.ts";
+import { busyboxLayer, helmLayer, ledgerLayer, postgresLayer, programLayer, slipwayLayer } from "./layers.ts";
 
 /** The images that the testbed makes from local files. */
 export const images = {
@@ -14,7 +14,7 @@ export const images = {
   web: "images.test/shop:1",
   /** The same, answering "v2". */
   nextWeb: "images.test/shop:2",
-  /** On port 8080, `/cgi-bin/write?TEXT` adds a row to the table `rows` at DATABASE_URL, and answers "v1". It ends at once on SIGTERM. */
+  /** On port 8080, `/cgi-bin/write?TEXT` adds a row to the table `rows` at DATABASE_URL, and answers "v1". `/cgi-bin/count` counts them. It ends at once on SIGTERM. */
   ledger: "images.test/ledger:1",
   /** The same, answering "v2". */
   nextLedger: "images.test/ledger:2",
@@ -22,6 +22,8 @@ export const images = {
   memcached: "docker.io/library/memcached:1.6",
   /** Stands in for the public image that the example kinds name, with whichever version Debian has. */
   postgres: "docker.io/library/postgres:17",
+  /** Stands in for the public image with which the example kinds verify a release. */
+  curl: "docker.io/curlimages/curl:8.14.1",
   slipway: "images.test/slipway:1",
 } as const;
 
@@ -47,7 +49,8 @@ export async function ensureWorkloadImages(signal?: AbortSignal): Promise<string
       const serve = "trap exit TERM; httpd -f -p 8080 -h /www & wait";
       return { User: "1000", Env: [PATH, `VERSION=${version}`], Cmd: ["sh", "-c", serve] };
     };
-    const memcached = [busybox, await memcachedLayer(join(folder, "memcached"), debian)];
+    const memcached = [busybox, await programLayer(join(folder, "memcached"), "memcached", debian)];
+    const curl = [busybox, await programLayer(join(folder, "curl"), "curl", debian)];
     const postgres = { Env: [PATH, "PGDATA=/var/lib/postgresql/data"], Cmd: ["start-postgres"], StopSignal: "SIGINT" };
     return [
       { name: images.pause, layers: [busybox], config: { Entrypoint: ["/bin/sleep", "1000d"] } },
@@ -56,6 +59,7 @@ export async function ensureWorkloadImages(signal?: AbortSignal): Promise<string
       { name: images.ledger, layers: ledger, config: writing("v1") },
       { name: images.nextLedger, layers: ledger, config: writing("v2") },
       { name: images.memcached, layers: memcached, config: { User: "11211", Env: [PATH], Entrypoint: ["memcached"] } },
+      { name: images.curl, layers: curl, config: { User: "100", Env: [PATH], Entrypoint: ["curl"] } },
       { name: images.postgres, layers, config: postgres },
     ];
   });

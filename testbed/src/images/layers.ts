@@ -71,10 +71,10 @@ export async function postgresLayer(layer: string, debian: DebianTools): Promise
   return layer;
 }
 
-/** Debian's memcached. */
-export async function memcachedLayer(layer: string, debian: DebianTools): Promise<string> {
-  const program = join(layer, "usr/local/bin/memcached");
-  await cp(join(debian.root, "usr/bin/memcached"), program);
+/** One of Debian's programs. */
+export async function programLayer(layer: string, name: string, debian: DebianTools): Promise<string> {
+  const program = join(layer, "usr/local/bin", name);
+  await cp(join(debian.root, "usr/bin", name), program);
   await copyLibraries(layer, [program], debian);
   return layer;
 }
@@ -86,11 +86,17 @@ echo "insert into rows values (:'row')" | PGCONNECT_TIMEOUT=5 psql -q -v ON_ERRO
 printf 'Content-Type: text/plain\\r\\n\\r\\n%s\\n' "$VERSION"
 `;
 
+const countRows = `#!/bin/sh
+count=$(PGCONNECT_TIMEOUT=5 psql -Atc "select count(*) from rows" "$DATABASE_URL") || exec printf 'Status: 503\\r\\n\\r\\n'
+printf 'Content-Type: text/plain\\r\\n\\r\\n%s\\n' "$count"
+`;
+
 /** The pages of a web server that writes rows. */
 export async function ledgerLayer(layer: string): Promise<string> {
   await mkdir(join(layer, "www/cgi-bin"), { recursive: true });
   await writeFile(join(layer, "www/index.html"), "ledger\n");
   await writeFile(join(layer, "www/cgi-bin/write"), writeRow, { mode: 0o755 });
+  await writeFile(join(layer, "www/cgi-bin/count"), countRows, { mode: 0o755 });
   return layer;
 }
 

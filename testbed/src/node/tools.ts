@@ -21,6 +21,7 @@ const debianPackages = [
   "busybox-static",
   "containerd",
   "containernetworking-plugins",
+  "curl",
   "iproute2",
   "iptables",
   "memcached",

@@ -6,10 +6,13 @@ databaseMemory: 1Gi
 # Slipway knows only the hosts of instances. List the others, such as that of the dashboard, so that no tenant can take them.
 # reservedHosts: [dashboard.example.com]
 
+# A release asks each WebApp through its host name. If pods cannot reach the cluster's public addresses, this asks the Service instead.
+# verifyPublicAddress: false
+
 # The tag postgres:17 follows Debian's releases, and a new one can sort text differently, which breaks indexes. Pin one here.
 # postgresTagSuffix: -trixie
 
-# On OpenShift, leave the user ids of Database and Cache to the cluster.
+# On OpenShift, leave the user ids of the platform's own pods to the cluster.
 # fixedUserIds: false
 
 # DatabaseCluster needs an object store. database-cluster.md says how to set it up.

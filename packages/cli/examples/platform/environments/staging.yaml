@@ -1,10 +1,13 @@
 # The config of the kinds in staging. Each kind takes the keys that it declares.
 databaseMemory: 256Mi
 
+# A release asks each WebApp through its host name. If pods cannot reach the cluster's public addresses, this asks the Service instead.
+# verifyPublicAddress: false
+
 # The tag postgres:17 follows Debian's releases, and a new one can sort text differently, which breaks indexes. Pin one here.
 # postgresTagSuffix: -trixie
 
-# On OpenShift, leave the user ids of Database and Cache to the cluster.
+# On OpenShift, leave the user ids of the platform's own pods to the cluster.
 # fixedUserIds: false
 
 # DatabaseCluster needs an object store. database-cluster.md says how to set it up.

@@ -1,11 +1,13 @@
 /** A Cache is not a store: a restart empties it. It has no password, so every pod that can reach it can read it. */
 import { JsonPatch } from "slipway/core";
-import { defineKind } from "slipway/kinds";
+import { defineKind, verify } from "slipway/kinds";
 import * as z from "zod";
+import { Job } from "./imports/batch-v1.ts";
 import { Memcached } from "./imports/memcached.ts";
 import { nameOfAtMost } from "./lib/name.ts";
 import { fixedUserIds, restricted } from "./lib/restricted.ts";
 import { cachePort, cacheSpec } from "./specs/cache.ts";
+import { storeJob } from "./verify/jobs.ts";
 
 const memcacheUser = 11211;
 
@@ -21,11 +23,11 @@ export default defineKind({
   config: z.object({ fixedUserIds }),
   status: z.object({ address: z.string().optional() }),
   columns: { Megabytes: ".spec.megabytes", Address: ".status.address" },
-  creates: ["services", "statefulsets.apps"],
+  creates: ["jobs.batch", "services", "statefulsets.apps"],
   // The check before a rollout dry-runs a pod, and an undo replaces a broken one.
   rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["create", "delete"] }],
   rollout: { minReadySeconds: 30 },
-  render(chart, { spec: { megabytes }, config }) {
+  render(chart, { name, spec: { megabytes }, config }) {
     const memcached = new Memcached(chart, "memcached", { values: { replicas: 1, memory: megabytes } });
     // The chart has no values for these fields, so they are patched in.
     const container = "/spec/template/spec/containers/0";
@@ -38,6 +40,10 @@ export default defineKind({
       );
     // The chart's Secret names the namespace, which would lead a restored copy to the original's server.
     memcached.drop("Secret");
-    return { address: `${memcached.find("Service").name}:${cachePort}` };
+    const address = `${memcached.find("Service").name}:${cachePort}`;
+    verify(
+      new Job(chart, "store", { metadata: { name: `${name}-store` }, spec: storeJob(address, config.fixedUserIds) }),
+    );
+    return { address };
   },
 });

@@ -1,6 +1,6 @@
 /** A DatabaseCluster needs CloudNativePG with its Barman Cloud plugin, and an object store. database-cluster.md is its manual. */
 import { JsonPatch } from "slipway/core";
-import { action, defineKind, hook, need, readyWhen } from "slipway/kinds";
+import { action, defineKind, hook, need, readyWhen, verify } from "slipway/kinds";
 import * as z from "zod";
 import { archiveName, backupStore, barman, isRecent, plugin, restorableTimes, storeSpec } from "./cluster/archive.ts";
 import { checkJob, closeJob, imageJob, moveJob } from "./cluster/jobs.ts";
@@ -13,6 +13,7 @@ import { nameOfAtMost } from "./lib/name.ts";
 import { refuseOldClaims } from "./lib/same-data.ts";
 import { spreadConstraints } from "./lib/spread.ts";
 import { databaseClusterSpec } from "./specs/database-cluster.ts";
+import { loginJob } from "./verify/jobs.ts";
 
 const text = z.string().optional();
 const setUp = "the platform to install CloudNativePG with its Barman Cloud plugin, and to configure backupStore";
@@ -133,6 +134,7 @@ export default defineKind({
     readyWhen(checks, (live) => isRecent(live) || "no check has reached the object store for 15 minutes");
     const check = new Job(chart, "check", { metadata: named("check"), spec: checkJob(server) });
     hook(check, "post-install", "post-upgrade");
+    verify(new Job(chart, "login", { metadata: named("login"), spec: loginJob(server, `${name}-rw`) }));
     // The operator would wait for a server whose image is missing, even after an undo.
     hook(new Job(chart, "image", { metadata: named("image"), spec: imageJob(server) }), "pre-upgrade");
     if (spec.moveFrom !== undefined) {

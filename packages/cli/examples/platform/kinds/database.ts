@@ -1,5 +1,5 @@
 /** A Database is one server. It is not replicated, it is down while its pod restarts, and its dumps stay in its namespace. */
-import { action, defineKind, hook } from "slipway/kinds";
+import { action, defineKind, hook, verify } from "slipway/kinds";
 import * as z from "zod";
 import { StatefulSet } from "./imports/apps-v1.ts";
 import { CronJob, Job } from "./imports/batch-v1.ts";
@@ -8,6 +8,7 @@ import { nameOfAtMost } from "./lib/name.ts";
 import { fixedUserIds } from "./lib/restricted.ts";
 import { dumpJob, labelsOf, lastDumpJob, restoreJob, serverPod } from "./postgres/pods.ts";
 import { databaseSpec } from "./specs/database.ts";
+import { loginJob } from "./verify/jobs.ts";
 
 const postgresUser = 999;
 
@@ -61,6 +62,7 @@ export default defineKind({
         volumeClaimTemplates: [{ metadata: { name: "data" }, spec: disk(spec.gigabytes) }],
       },
     });
+    verify(new Job(chart, "login", { metadata: { name: `${name}-login` }, spec: loginJob(server, name) }));
 
     // Like every claim, this one outlives the instance.
     new PersistentVolumeClaim(chart, "dumps", {

@@ -1,5 +1,5 @@
 /** A WebApp keeps no files, and brings no ingress controller, certificate issuer, metrics server or NetworkPolicy. */
-import { defineKind, hook, unique } from "slipway/kinds";
+import { defineKind, hook, unique, verify } from "slipway/kinds";
 import * as z from "zod";
 import { Deployment } from "./imports/apps-v1.ts";
 import { HorizontalPodAutoscaler } from "./imports/autoscaling-v2.ts";
@@ -10,8 +10,10 @@ import { PodDisruptionBudget } from "./imports/policy-v1.ts";
 import { containerOf, withVariable } from "./lib/container.ts";
 import { jobSpecOf } from "./lib/job-spec.ts";
 import { nameOfAtMost } from "./lib/name.ts";
+import { fixedUserIds } from "./lib/restricted.ts";
 import { spreadOut } from "./lib/spread.ts";
 import { webAppSpec } from "./specs/web-app.ts";
+import { requestJob } from "./verify/jobs.ts";
 
 export default defineKind({
   apiVersion: "platform.example/v1",
@@ -23,6 +25,8 @@ export default defineKind({
     ingressClassName: z.string().optional(),
     clusterIssuer: z.string().optional(),
     reservedHosts: z.array(z.string()).default([]),
+    verifyPublicAddress: z.boolean().default(true),
+    fixedUserIds,
   }),
   status: z.object({ url: z.string().optional() }),
   columns: { Image: ".spec.image", URL: ".status.url" },
@@ -37,7 +41,8 @@ export default defineKind({
   reads: ["configmaps", "secrets"], // so that a change of the tenant's own settings restarts the pods
   rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["create"] }], // to dry-run a pod before a rollout
   rollout: { minReadySeconds: 30 },
-  render(chart, { name, namespace, spec, config: { ingressClassName, clusterIssuer, reservedHosts } }) {
+  render(chart, { name, namespace, spec, config }) {
+    const { ingressClassName, clusterIssuer, reservedHosts } = config;
     const { replicas, maxReplicas, readinessPath: path, host } = spec;
     const labels = { "app.kubernetes.io/name": "web-app", "app.kubernetes.io/instance": name };
     const [metadata, selector, port] = [{ name, labels }, { matchLabels: labels }, "http"];
@@ -76,12 +81,17 @@ export default defineKind({
       const env = withVariable("URL", `http://${name}`, spec.env);
       const containers = [{ ...containerOf("smoke-test", spec), command: spec.smokeTest, env }];
       const job = { ...jobSpecOf(2, { containers }), activeDeadlineSeconds: 300 };
-      hook(
-        new Job(chart, "smoke-test", { metadata: { name: `${name}-smoke` }, spec: job }),
-        "post-install",
-        "post-upgrade",
-      );
+      const smokeTest = new Job(chart, "smoke-test", { metadata: { name: `${name}-smoke` }, spec: job });
+      hook(smokeTest, "post-install", "post-upgrade");
+      verify(smokeTest);
     }
+    const url = host && `${clusterIssuer ? "https" : "http"}://${host}`;
+    const publicUrl = config.verifyPublicAddress ? url : undefined;
+    const request = requestJob(
+      { service: name, path: spec.verifyPath ?? path ?? "/", host, publicUrl },
+      config.fixedUserIds,
+    );
+    verify(new Job(chart, "request", { metadata: { name: `${name}-http` }, spec: request }));
     if (host === undefined) return { url: `http://${name}.${namespace}.svc` };
     if (reservedHosts.includes(host)) throw new Error(`spec.host: the platform has reserved ${host}. Choose another.`);
     const paths = [{ path: "/", pathType: "Prefix", backend: { service: { name, port: { name: port } } } }];
@@ -92,6 +102,6 @@ export default defineKind({
     });
     unique(ingress, "host", host);
     if (clusterIssuer) ingress.metadata.addAnnotation("cert-manager.io/cluster-issuer", clusterIssuer);
-    return { url: `${tls ? "https" : "http"}://${host}` };
+    return { url };
   },
 });

@@ -22,7 +22,7 @@ test("the cluster can choose the user ids, and every Job ends under a service me
   assert.doesNotMatch(JSON.stringify(children), /"runAsUser"|"fsGroup"/);
   const jobs = children.filter(({ kind }) => kind.endsWith("Job")).map(({ spec }) => spec.jobTemplate?.spec ?? spec);
   const marks = jobs.map(({ template }) => template.metadata.annotations["sidecar.istio.io/nativeSidecar"]);
-  assert.deepEqual(marks, ["true", "true", "true"]);
+  assert.deepEqual(marks, ["true", "true", "true", "true"]);
 });
 
 test("a Job asks for the node of the server that mounts its claim, and goes on after an eviction", async () => {
@@ -31,6 +31,7 @@ test("a Job asks for the node of the server that mounts its claim, and goes on a
     const jobs = children.flatMap(({ kind, spec }) => (kind === "Job" ? spec : (spec?.jobTemplate?.spec ?? [])));
     for (const { podFailurePolicy } of jobs) assert.equal(podFailurePolicy.rules[0].action, "Ignore");
     return jobs
+      .filter(({ template }) => template.spec.volumes !== undefined)
       .map(({ template }) => template.spec.affinity?.podAffinity.requiredDuringSchedulingIgnoredDuringExecution[0])
       .map((term) => term?.labelSelector.matchLabels["app.kubernetes.io/instance"] ?? "anywhere")
       .sort();

@@ -13,10 +13,26 @@ test("a release keeps every pod serving until its successor does", async () => {
 });
 
 test("restricted covers the smoke test as well as the server", async () => {
-  const { child } = await render("web-app.ts", { image, restricted: true, smokeTest: ["./check"] });
-  for (const kind of ["Deployment", "Job"]) {
-    assert.equal(child(kind).spec.template.spec.containers[0].securityContext.runAsNonRoot, true);
-  }
+  const { children } = await render("web-app.ts", { image, restricted: true, smokeTest: ["./check"] });
+  const containers = children.flatMap(({ spec }) => spec.template?.spec.containers ?? []);
+  assert.deepEqual(
+    containers.map(({ securityContext }) => securityContext.runAsNonRoot),
+    [true, true, true],
+  );
+});
+
+test("a release asks for the tenant's path at the public address, unless the config rules that out", async () => {
+  const requestOf = async (spec, config) => {
+    const { child } = await render("web-app.ts", { image, ...spec }, { config });
+    const env = Object.fromEntries(
+      child("Job").spec.template.spec.containers[0].env.map(({ name, value }) => [name, value]),
+    );
+    return (env.PUBLIC_URL || env.SERVICE_URL) + env.VERIFY_PATH;
+  };
+  const spec = { host: "shop.example.com", verifyPath: "/orders" };
+  assert.equal(await requestOf({}), "http://shop/");
+  assert.equal(await requestOf(spec), "http://shop.example.com/orders");
+  assert.equal(await requestOf(spec, { verifyPublicAddress: false }), "http://shop/orders");
 });
 
 test("a host name gets a certificate where the environment names an issuer", async () => {

@@ -13,6 +13,7 @@ export class Cache extends ApiObject {
       readonly rollout?: string;
       readonly replicasPath?: string;
       readonly specHash?: string;
+      readonly tree?: { readonly [key: string]: unknown };
     };
     readonly address?: string;
     readonly observedGeneration?: number;
@@ -68,6 +69,7 @@ export class Database extends ApiObject {
       readonly rollout?: string;
       readonly replicasPath?: string;
       readonly specHash?: string;
+      readonly tree?: { readonly [key: string]: unknown };
     };
     readonly host?: string;
     readonly secret?: string;
@@ -157,6 +159,7 @@ export class WebApp extends ApiObject {
       readonly rollout?: string;
       readonly replicasPath?: string;
       readonly specHash?: string;
+      readonly tree?: { readonly [key: string]: unknown };
     };
     readonly url?: string;
     readonly observedGeneration?: number;
@@ -206,6 +209,8 @@ export interface WebAppProps {
     readonly port?: number;
     /** A path that answers once a pod can serve. By default, an open port counts. */
     readonly readinessPath?: string;
+    /** A path that is requested when the platform changes. Choose one that uses the database. By default, it is readinessPath or /. */
+    readonly verifyPath?: string;
     /** Environment variables, as in a pod. */
     readonly env?: readonly ({
       /** Name of the environment variable. May consist of any printable ASCII characters except '='. */
@@ -288,6 +293,7 @@ export class Site extends ApiObject {
       readonly rollout?: string;
       readonly replicasPath?: string;
       readonly specHash?: string;
+      readonly tree?: { readonly [key: string]: unknown };
     };
     readonly url?: string;
     readonly migration?: string;
@@ -343,6 +349,8 @@ export interface SiteProps {
     readonly port?: number;
     /** A path that answers once a pod can serve. By default, an open port counts. */
     readonly readinessPath?: string;
+    /** A path that is requested when the platform changes. Choose one that uses the database. By default, it is readinessPath or /. */
+    readonly verifyPath?: string;
     /** Environment variables, as in a pod. */
     readonly env?: readonly ({
       /** Name of the environment variable. May consist of any printable ASCII characters except '='. */
@@ -532,6 +540,7 @@ export class DatabaseCluster extends ApiObject {
       readonly rollout?: string;
       readonly replicasPath?: string;
       readonly specHash?: string;
+      readonly tree?: { readonly [key: string]: unknown };
     };
     readonly host?: string;
     readonly secret?: string;

@@ -11,6 +11,13 @@ export const webAppSpec = z.object({
     .regex(/^\//)
     .optional()
     .describe("A path that answers once a pod can serve. By default, an open port counts."),
+  verifyPath: z
+    .string()
+    .regex(/^\/[!-~]*$/)
+    .optional()
+    .describe(
+      "A path that is requested when the platform changes. Choose one that uses the database. By default, it is readinessPath or /.",
+    ),
   env: z.array(kubernetesType<EnvVar>("core.v1.EnvVar")).optional().describe("Environment variables, as in a pod."),
   envFrom: z.string().optional().describe("A Secret whose keys become environment variables."),
   resources: kubernetesType<ResourceRequirements>("core.v1.ResourceRequirements")
