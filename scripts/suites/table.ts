@@ -377,6 +377,15 @@ const slow: readonly Row[] = [
       { name: "tenants", minutes: 10, files: pods("tenants"), ...onPods },
       { name: "year-releases", minutes: 15, files: pods("year-releases"), ...onPods },
       { name: "drains", minutes: 12, files: pods("drains"), ...onPods },
+      ...["bad", "harmless"].map(
+        (sort): Row => ({
+          name: `${sort}-releases`,
+          minutes: 15,
+          files: pods("releases"),
+          args: ["-t", `${sort} releases`],
+          ...onPods,
+        }),
+      ),
       { name: "lost-nodes", minutes: 10, files: pods("nodes", "lost-nodes"), ...onPods },
       {
         name: "lost-cluster",

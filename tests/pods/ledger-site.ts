@@ -3,7 +3,7 @@ import { images } from "../../testbed/src/index.ts";
 import type { PodCluster } from "./cluster.ts";
 
 const WAIT = "--timeout=900s";
-const migrate = ["sh", "-c", 'psql "$DATABASE_URL" -c "create table if not exists rows (id text primary key)"'];
+export const migrate = ["sh", "-c", 'psql "$DATABASE_URL" -c "create table if not exists rows (id text primary key)"'];
 
 /** A Site of the starter platform that stores a row for each request, and a client that sends numbered ones. */
 export class LedgerSite {

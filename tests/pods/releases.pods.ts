@@ -1,0 +1,84 @@
+/** Releases bad and harmless changes of the starter platform while tenants write through Traefik. CONTRIBUTING.md has the switches. */
+import { readFileSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { runProgram, startRealCluster } from "../../testbed/src/index.ts";
+import { kindFolder } from "../support/kind-folder.ts";
+import { namedContext, type PodCluster } from "./cluster.ts";
+import { badChanges, type Change, harmlessChanges } from "./releases/changes.ts";
+import { bin, type Outcome, Trial } from "./releases/trial.ts";
+
+const { SLIPWAY_CHANGES: file, SLIPWAY_NO_SETTINGS: lacksSettings } = process.env;
+const timeout = 1_800_000;
+const folder = kindFolder();
+const stop = new AbortController();
+let cluster: PodCluster;
+
+beforeAll(async () => {
+  cluster = await startRealCluster({ pods: true, ingress: true });
+  const args = [bin, "controller", "--port=0", `--kubeconfig=${cluster.kubeconfig}`];
+  const ended = runProgram(process.execPath, args, { signal: stop.signal });
+  const leases = () => cluster.run(["get", "leases", "--namespace=slipway-kinds", "-o=name"]);
+  await Promise.race([ended, vi.waitUntil(leases, { interval: 1_000, timeout })]);
+});
+
+afterAll(async () => {
+  stop.abort();
+  await cluster?.[Symbol.asyncDispose]();
+});
+
+/** Nothing is known about the changes of a file, so they get the full waits unless they say otherwise. */
+function readChanges(path: string): readonly Change[] {
+  return JSON.parse(readFileSync(path, "utf8")).map((change: Change) => ({ isSlow: true, ...change }));
+}
+
+const numbered = (sort: string, changes: readonly Change[]) =>
+  changes.map((change, index) => [`${sort}-${index + 1}`, change] as const);
+const harmedIn = ({ tenants }: Outcome): number => tenants.filter(({ isHarmed }) => isHarmed).length;
+
+async function release(id: string, change: Change, deadlineSeconds: number): Promise<Outcome> {
+  await using trial = new Trial(id, change, {
+    cluster,
+    folder: folder.path,
+    hasSettings: !lacksSettings,
+    deadlineSeconds,
+  });
+  const outcome = await trial.run();
+  const counts = outcome.tenants
+    .map(({ sent, failed, lost }) => `${failed} of ${sent} failed, ${lost} lost`)
+    .join("; ");
+  const ending = outcome.output.trimEnd().split("\n").slice(-8).join("\n    ");
+  process.stdout.write(
+    `| ${id} | ${change.title} | ${harmedIn(outcome)} harmed | exit ${outcome.code} | ${counts} |\n    ${ending}\n`,
+  );
+  return outcome;
+}
+
+describe.skipIf(namedContext)("bad releases", () => {
+  const rows = numbered("bad", file ? readChanges(file) : badChanges);
+  const harmed = new Map<string, number>();
+
+  test.concurrent.for(rows)("%s is measured", { timeout }, async ([id, change], { expect }) => {
+    const outcome = await release(id, change, 120);
+    // A release that is still under way, or a change that does not compile, would flatter the score.
+    expect(outcome.output).not.toMatch(/timed out|SyntaxError|ReferenceError/i);
+    harmed.set(id, harmedIn(outcome));
+  });
+
+  afterAll(() => {
+    const misses = [...harmed].filter(([, count]) => count > 1).map(([id]) => id);
+    process.stdout.write(`${harmed.size - misses.length} of ${harmed.size} bad releases harmed at most one tenant.\n`);
+    if (!file && !lacksSettings) expect(misses.length, misses.join()).toBeLessThanOrEqual(2);
+  });
+});
+
+describe.skipIf(namedContext || file)("harmless releases", () => {
+  test.concurrent.for(numbered("harmless", harmlessChanges))(
+    "%s passes",
+    { timeout },
+    async ([id, change], { expect }) => {
+      const outcome = await release(id, change, 600);
+      expect({ code: outcome.code, harmed: harmedIn(outcome) }, outcome.output).toEqual({ code: 0, harmed: 0 });
+      expect(outcome.tenants.map(({ hasMoved }) => hasMoved)).toEqual([true, true, true]);
+    },
+  );
+});

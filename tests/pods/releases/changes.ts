@@ -1,0 +1,118 @@
+/** Changes to the starter platform, as plain data. Both lists are model-labelled. docs/reference/workloads.md has the outcomes. */
+
+/** Replaces the first `from` in a file of the project, which must have it. */
+export type Edit = readonly [file: string, from: string, to: string];
+
+export interface Change {
+  readonly title: string;
+  /** Made before the first revision is published. */
+  readonly before?: readonly Edit[];
+  /** Further fields of each Site. */
+  readonly spec?: object;
+  readonly edits?: readonly Edit[];
+  readonly removes?: string;
+  /** Further flags of `slipway apply`. */
+  readonly flags?: readonly string[];
+  /** The data of the ConfigMap `settings` in the namespace `default`, before and after. */
+  readonly settings?: readonly [object, object];
+  /** Whether the fault may take minutes to show, so that no wait is shortened. */
+  readonly isSlow?: boolean;
+}
+
+const [webApp, database, site] = ["kinds/web-app.ts", "kinds/database.ts", "kinds/site.ts"];
+const [postgres, config] = ["kinds/postgres/pods.ts", "environments/production.yaml"];
+
+const inWebContainer = (field: string): Edit => [webApp, "      lifecycle: {", `${field}, lifecycle: {`];
+const inWebPod = (field: string): Edit => [webApp, "...spreadOut(selector)", `...spreadOut(selector), ${field}`];
+const webVariable = (name: string, value: string): Edit =>
+  inWebContainer(`env: withVariable("${name}", ${value}, spec.env)`);
+const sidecar = (script: string): Edit => [
+  webApp,
+  "containers: [web]",
+  `containers: [web, { ...containerOf("agent", spec), command: ["sh", "-c", "${script}"] }]`,
+];
+const afterMigration = (statement: string): Edit => [
+  site,
+  "command: migrate",
+  `command: ["sh", "-c", '"$@" && psql "$DATABASE_URL" -c "${statement}"', "sh", ...migrate]`,
+];
+
+export const badChanges: readonly Change[] = [
+  { title: "Web pods demand TLS from a database that has none", edits: [webVariable("PGSSLMODE", '"require"')] },
+  {
+    title: "Web pods get too little memory to start",
+    edits: [inWebContainer('resources: { limits: { memory: "64Ki" } }')],
+  },
+  { title: "A new sidecar exits after a minute", edits: [sidecar("sleep 60; exit 1")], isSlow: true },
+  {
+    title: "The Service leads to a port where nothing listens",
+    edits: [[webApp, "targetPort: port", "targetPort: 8081"]],
+  },
+  { title: "The Ingress matches only the front page", edits: [[webApp, '"Prefix"', '"Exact"']] },
+  {
+    title: "The Ingress gets a class that the cluster lacks",
+    edits: [[config, "# ingressClassName: traefik", "ingressClassName: nginx"]],
+  },
+  { title: "Production is given the config of staging", flags: ["--config=environments/staging.yaml"] },
+  {
+    title: "The default of the field port becomes 80",
+    edits: [["kinds/specs/web-app.ts", "default(8080)", "default(80)"]],
+  },
+  {
+    title: "Somebody spoils a ConfigMap that every render reads",
+    before: [
+      [webApp, "reads: [", 'reads: [{ resource: "configmaps", namespace: "default" }, '],
+      [webApp, "render(chart, {", "render(chart, { lookup,"],
+      webVariable("PGSSLMODE", 'lookup("configmaps", "settings", "default").data.sslMode'),
+    ],
+    settings: [{ sslMode: "prefer" }, { sslMode: "require" }],
+    isSlow: true,
+  },
+  {
+    title: "A new step of every migration hides the tables",
+    edits: [afterMigration("alter database app set search_path = platform")],
+  },
+  {
+    title: "The database's address gets another key in its Secret",
+    edits: [[database, "DATABASE_URL:", "POSTGRES_URL:"]],
+  },
+  { title: "WebApp may no longer create Services", edits: [[webApp, '    "services",\n', ""]] },
+  {
+    title: "Sites with several pods ask for nodes that do not exist",
+    edits: [inWebPod('nodeSelector: replicas > 1 ? { pool: "large" } : undefined')],
+  },
+  { title: "The module of Database is deleted", removes: database },
+  {
+    title: "PostgreSQL is pointed at an empty folder of its disk",
+    edits: [[postgres, '"/data/postgres"', '"/data/17"']],
+  },
+];
+
+export const harmlessChanges: readonly Change[] = [
+  { title: "Web pods get a new variable", edits: [webVariable("TZ", '"UTC"')] },
+  {
+    title: "Web pods get a generous memory limit",
+    edits: [inWebContainer('resources: { limits: { memory: "128Mi" } }')],
+  },
+  { title: "A new sidecar keeps running", edits: [sidecar("trap exit TERM; sleep 1d & wait")] },
+  {
+    title: "The Service names its port by the right number, in Sites with a Cache and a smoke test",
+    spec: { cache: {}, smokeTest: ["sh", "-c", 'wget -qO- "$URL/cgi-bin/count"'] },
+    edits: [[webApp, "targetPort: port", "targetPort: spec.port"]],
+  },
+  { title: "The Ingress names the class that serves it", edits: [[config, "# ingressClassName", "ingressClassName"]] },
+  {
+    title: "The databases restart with more memory",
+    edits: [[config, "databaseMemory: 320Mi", "databaseMemory: 384Mi"]],
+  },
+  {
+    title: "The database's Secret gets a further key",
+    edits: [[database, "PGPASSWORD: password,", 'PGPASSWORD: password, PGUSER: "app",']],
+  },
+  { title: "A new step of every migration gathers statistics", edits: [afterMigration("analyze")] },
+  { title: "Dumps get another time zone", edits: [[database, "Etc/UTC", "Europe/Zurich"]] },
+  {
+    title: "A verification waits longer for its answer",
+    edits: [["kinds/verify/request.sh", "--max-time 10", "--max-time 15"]],
+  },
+];
