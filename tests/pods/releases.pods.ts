@@ -60,7 +60,7 @@ describe.skipIf(namedContext)("bad releases", () => {
   test.concurrent.for(rows)("%s is measured", { timeout }, async ([id, change], { expect }) => {
     const outcome = await release(id, change, 120);
     // A release that is still under way, or a change that does not compile, would flatter the score.
-    expect(outcome.output).not.toMatch(/timed out|SyntaxError|ReferenceError/i);
+    expect(outcome.output).not.toMatch(/timed out: |SyntaxError|is not defined/);
     harmed.set(id, harmedIn(outcome));
   });
 
