@@ -253,7 +253,7 @@ test("a preview masks what only the running code reads, and all live values if t
   await cluster.client.create(object("Secret", "relay", { stringData: { password: "made-up-password" } }));
   await cluster.reach(refs.thing, isReady);
   await using renderer = createRenderer();
-  const { definition } = await buildKind(moduleOf('settings("a", { data: { host: "new-host" } });'));
+  const { definition } = await buildKind(moduleOf('settings("a", { data: { host: "new-host" } });', reads));
   const preview = async () => JSON.stringify(await previewKind(definition, cluster.client, renderer));
   expect(await preview()).toContain("old-host");
   expect(await preview()).not.toContain("made-up");
