@@ -119,6 +119,7 @@ const variables = (all: Record<string, string | JsonObject>) => ({
 });
 const mounted = (more: JsonObject) => ({ volumeMounts: [{ name: "a", mountPath: "/data", ...more }] });
 const usualPath = "/var/lib/postgresql/data";
+const version18 = { image: "postgres:18.1", ...mounted({ mountPath: "/var/lib/postgresql" }) };
 const usual = mounted({ mountPath: usualPath });
 const byExpression = (V: string | JsonObject) => ({ ...mounted({ subPathExpr: "$(V)" }), ...variables({ V }) });
 const [pgData, field] = [
@@ -129,6 +130,20 @@ const [pgData, field] = [
 test.for<[string, JsonObject, JsonObject, string]>([
   ["a variable names another folder", pgData("/data/13"), pgData("/data/16"), "DataFolderChanged a"],
   ["an unlisted variable does", variables({ LOGS: "/data/a" }), variables({ LOGS: "/data/b" }), "DataPathChanged a"],
+  ["another listed variable is removed", variables({ ETCD_DATA_DIR: "/data/a" }), {}, "DataPathChanged a"],
+  [
+    "the claim moves away from PGDATA",
+    pgData("/data"),
+    { ...pgData("/data"), ...mounted({ mountPath: "/srv" }) },
+    "ClaimMoved a, DataFolderChanged a",
+  ],
+  [
+    "PGDATA repeats the folder of version 18",
+    version18,
+    { ...version18, ...pgData("/var/lib/postgresql/18/docker") },
+    "",
+  ],
+  ["PGDATA leaves the folder of version 18", version18, { ...version18, ...pgData(usualPath) }, "DataFolderChanged a"],
   ["PGDATA is removed", pgData("/data/13"), {}, "DataFolderChanged a"],
   ["PGDATA leaves the image's folder", usual, { ...usual, ...pgData(`${usualPath}/db`) }, "DataFolderChanged a"],
   ["PGDATA repeats the image's folder", usual, { ...usual, ...pgData(usualPath) }, ""],

@@ -18,8 +18,7 @@ export const dataVariables: readonly string[] = [
   "RABBITMQ_MNESIA_BASE",
 ];
 
-/** What PostgreSQL's image sets, up to version 17. */
-const imageDefault = ["the variable PGDATA", "/var/lib/postgresql/data"] as const;
+const pgData = "the variable PGDATA";
 
 /** One entry of a container's `volumeMounts` or `volumeDevices`. */
 interface Folder {
@@ -32,6 +31,7 @@ interface Folder {
 
 interface Container {
   readonly name: string;
+  readonly image: string;
   readonly description: string;
   /** The key of its workload, and its name. */
   readonly id: string;
@@ -72,10 +72,19 @@ export function findMovedData(
 
 /** If only one side of a change sets PGDATA, its containers have the image's value on the other side. */
 function addImageDefault(side: readonly Container[], otherSide: readonly Container[]): void {
-  const hasVariable = ({ settings }: Container): boolean => settings.has(imageDefault[0]);
-  if (side.some(hasVariable)) return;
-  const ids = new Set(otherSide.filter(hasVariable).map(({ id }) => id));
-  for (const { id, settings } of side) if (ids.has(id)) settings.set(...imageDefault);
+  if (side.some(({ settings }) => settings.has(pgData))) return;
+  const given = new Map(otherSide.map(({ id, settings }) => [id, settings.get(pgData)]));
+  for (const { id, image, settings } of side) {
+    const other = given.get(id);
+    if (other !== undefined) settings.set(pgData, defaultPgData(image, other));
+  }
+}
+
+/** From version 18, PostgreSQL's image has a folder for each version. Where the tag names none, the given folder may. */
+function defaultPgData(image: string, given: string): string {
+  const [, major = 0] =
+    /:(?:pg)?(\d\d)\b[^/]*$/.exec(image) ?? /^\/var\/lib\/postgresql\/(\d+)\/docker/.exec(given) ?? [];
+  return Number(major) >= 18 ? `/var/lib/postgresql/${major}/docker` : "/var/lib/postgresql/data";
 }
 
 /** The new containers that may be a renamed one, or one of a renamed workload. Each of them has its claim. */
@@ -117,6 +126,20 @@ function compareFolder(folder: Folder, container: Container, next: Container): r
 /** A setting such as PGDATA says where in a claim the program looks. */
 function compareSettings(folder: Folder, container: Container, next: Container): readonly Consequence[] {
   return [...container.settings].flatMap(([setting, text]) => {
+    const isKnown = dataVariables.some((name) => setting === `the variable ${name}`);
+    const changed = (reason: "DataFolderChanged" | "DataPathChanged", to: string): readonly Consequence[] =>
+      folder.mounts.map((mount) => ({
+        reason,
+        ref: mount.claim,
+        mount,
+        container: next.description,
+        path: clean(text),
+        setting,
+        to,
+      }));
+    // The image may well have the same folder, so this is no reason to refuse.
+    if (isKnown && !next.settings.has(setting))
+      return serverOf(container, clean(text)) === folder ? changed("DataPathChanged", "the image's default") : [];
     const texts = [text, next.settings.get(setting) ?? ""];
     if (setting.startsWith("argument") || !texts.every((each) => /^\/\S*$/.test(each))) return [];
     const [path = "", to = ""] = texts.map(clean);
@@ -124,20 +147,9 @@ function compareSettings(folder: Folder, container: Container, next: Container):
     const server = serverOf(next, to);
     const isInClaim = server !== undefined && isSameClaim(server, folder);
     if (isInClaim && subPathAt(server, to) === subPathAt(folder, path)) return [];
-    const isKnown = dataVariables.some((name) => setting === `the variable ${name}`);
     // Under an unchanged value, it is the mounts that have changed, and those have consequences of their own.
-    if (path === to && !(isKnown && isInClaim)) return [];
-    return folder.mounts.map(
-      (mount): Consequence => ({
-        reason: isKnown ? "DataFolderChanged" : "DataPathChanged",
-        ref: mount.claim,
-        mount,
-        container: next.description,
-        path,
-        setting,
-        to,
-      }),
-    );
+    if (path === to && !(isKnown && (isInClaim || server === undefined))) return [];
+    return changed(isKnown ? "DataFolderChanged" : "DataPathChanged", to);
   });
 }
 
@@ -175,7 +187,7 @@ function containerOf(inputs: ContainerInputs): Container {
     mounts: all.filter(({ volume }) => volume === each.name),
   }));
   const description = `the container ${name} of ${workload.kind}/${workload.metadata.name}`;
-  return { name, description, id, folders, settings: new Map(inputs.settings()) };
+  return { name, image: textAt(spec, "image"), description, id, folders, settings: new Map(inputs.settings()) };
 }
 
 /** `/data/`, `data` and `/srv/../data` are the same folder. */

@@ -46,7 +46,7 @@ const rows: { readonly [Reason in Consequence["reason"]]: Row<Consequence & { re
   DataFolderChanged: {
     topic: "Data",
     says: (it) =>
-      `${it.setting} ${it.path === it.to ? `stays ${it.to}, which becomes another folder of the claim` : `goes from ${it.path} to ${it.to}`}, so ${it.container} may not find its data`,
+      `${it.setting} ${it.path === it.to ? `stays ${it.to}, where something else gets mounted` : `goes from ${it.path} to ${it.to}`}, so ${it.container} may not find its data`,
   },
   ClaimsScaledAway: {
     topic: "Data",

@@ -22,9 +22,11 @@ export function mayUnmount(claim: ObjectRef, objects: readonly KubernetesObject[
 
 /** Whether one of the objects names this path. A `*` would consent to every later move too, so it is no pattern here. */
 export function mayPointAt(path: string, objects: readonly KubernetesObject[], { parent }: PassContext): boolean {
-  return objects
+  const named = objects
     .flatMap(({ metadata }) => metadata.annotations?.[dataPathAnnotation]?.split(",") ?? [])
-    .some((named) => [path, `${path}/`].includes(named.trim().replaceAll("{name}", parent.object.metadata.name ?? "")));
+    .map((each) => each.trim().replaceAll("{name}", parent.object.metadata.name ?? ""));
+  // A variable such as KAFKA_LOG_DIRS is a list itself.
+  return path.split(",").every((each) => named.includes(each) || named.includes(`${each}/`));
 }
 
 /** The pass's reader may answer from before a claim was bound, so it lists only the pods. */

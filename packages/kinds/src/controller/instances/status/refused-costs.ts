@@ -121,7 +121,7 @@ function describeRepointed(found: OfMounts<Having<"DataFolderChanged">>, setting
   const consent = line ? `${pasteAdvice} ${line}` : `run ${remedy("RepointClaim", claims, shellWord(paths))}.`;
   return [
     path === to
-      ? `the new code would mount another folder of the claim ${namesOf(found)} at ${path}, where ${variable} of ${container} points.`
+      ? `the new code would no longer mount the same folder of the claim ${namesOf(found)} at ${path}, where ${variable} of ${container} points.`
       : `the new code would point ${variable} of ${container} at ${to}, but its data is at ${path}, in the claim ${namesOf(found)}.`,
     `To keep it in use, leave ${path === to ? "the mount as it is" : `the variable at ${path}`}.`,
     `Only if the data is to be left behind, or something moves it there, ${consent}`,
