@@ -35,14 +35,11 @@ const numbered = (sort: string, changes: readonly Change[]) =>
   changes.map((change, index) => [`${sort}-${index + 1}`, change] as const);
 const harmedIn = ({ tenants }: Outcome): number => tenants.filter(({ isHarmed }) => isHarmed).length;
 
-async function release(id: string, change: Change, deadlineSeconds: number): Promise<Outcome> {
-  await using trial = new Trial(id, change, {
-    cluster,
-    folder: folder.path,
-    hasSettings: !lacksSettings,
-    deadlineSeconds,
-  });
-  const outcome = await trial.run();
+const trialOf = (id: string, first: Change, deadlineSeconds: number): Trial =>
+  new Trial(id, first, { cluster, folder: folder.path, hasSettings: !lacksSettings, deadlineSeconds });
+
+async function release(id: string, change: Change, trial: Trial): Promise<Outcome> {
+  const outcome = await trial.release(change);
   const counts = outcome.tenants
     .map(({ sent, failed, lost }) => `${failed} of ${sent} failed, ${lost} lost`)
     .join("; ");
@@ -58,9 +55,12 @@ describe.skipIf(namedContext)("bad releases", () => {
   const harmed = new Map<string, number>();
 
   test.concurrent.for(rows)("%s is measured", { timeout }, async ([id, change], { expect }) => {
-    const outcome = await release(id, change, 120);
+    await using trial = trialOf(id, change, 120);
+    await trial.setUp();
+    const outcome = await release(id, change, trial);
     // A release that is still under way, or a change that does not compile, would flatter the score.
     expect(outcome.output).not.toMatch(/timed out: |SyntaxError|is not defined/);
+    if (change.says && !lacksSettings) expect(outcome.output).toMatch(change.says);
     harmed.set(id, harmedIn(outcome));
   });
 
@@ -72,13 +72,19 @@ describe.skipIf(namedContext)("bad releases", () => {
 });
 
 describe.skipIf(namedContext || file)("harmless releases", () => {
-  test.concurrent.for(numbered("harmless", harmlessChanges))(
-    "%s passes",
-    { timeout },
-    async ([id, change], { expect }) => {
-      const outcome = await release(id, change, 600);
-      expect({ code: outcome.code, harmed: harmedIn(outcome) }, outcome.output).toEqual({ code: 0, harmed: 0 });
-      expect(outcome.tenants.map(({ hasMoved }) => hasMoved)).toEqual([true, true, true]);
-    },
+  // Setting up the tenants costs more than a release, so several releases follow each other. Only the first may have a `spec`.
+  const rows = numbered("harmless", harmlessChanges);
+  const series = [rows.slice(0, 3), rows.slice(3, 6), rows.slice(6)].map(
+    (some) => [some.map(([id]) => id).join(" "), some] as const,
   );
+
+  test.concurrent.for(series)("%s pass", { timeout }, async ([, some], { expect }) => {
+    await using trial = trialOf(...(some[0] as (typeof rows)[number]), 600);
+    await trial.setUp();
+    for (const [id, change] of some) {
+      const outcome = await release(id, change, trial);
+      expect.soft({ code: outcome.code, harmed: harmedIn(outcome) }, outcome.output).toEqual({ code: 0, harmed: 0 });
+      expect.soft(outcome.tenants.map(({ hasMoved }) => hasMoved)).toEqual([true, true, true]);
+    }
+  });
 });

@@ -15,6 +15,8 @@ export interface Change {
   readonly flags?: readonly string[];
   /** The data of the ConfigMap `settings` in the namespace `default`, before and after. */
   readonly settings?: readonly [object, object];
+  /** What `apply` has to say, so that no other error counts as a catch. */
+  readonly says?: string;
   /** Whether the fault may take minutes to show, so that no wait is shortened. */
   readonly isSlow?: boolean;
 }

@@ -32,7 +32,7 @@ export interface Outcome {
   }[];
 }
 
-/** One change to a copy of the starter, with three Sites in three stages. Each trial has its own API group and namespaces. */
+/** A copy of the starter, set up for its first change, with three Sites in three stages. Each trial has its own API group and namespaces. */
 export class Trial {
   readonly #id: string;
   readonly #change: Change;
@@ -48,12 +48,16 @@ export class Trial {
     this.#sites = ["a", "b", "c"].map((tenant) => new LedgerSite(options.cluster, `${id}-${tenant}`));
   }
 
-  async run(): Promise<Outcome> {
-    const { edits = [], removes, flags = [], settings } = this.#change;
+  async setUp(): Promise<void> {
+    const { settings } = this.#change;
     await this.#writeProject();
     if (settings) await this.#setSettings(settings[0]);
     await this.#publish();
     await Promise.all(this.#sites.map((site) => this.#order(site)));
+  }
+
+  /** Each change is made on top of the earlier ones. */
+  async release({ edits = [], removes, flags = [], settings }: Change): Promise<Outcome> {
     const judges = await Promise.all(this.#sites.map((site) => this.#watch(site)));
 
     for (const edit of edits) this.#edit(edit);
