@@ -66,6 +66,16 @@ test("a fix reaches the broken tree first, without a run beforehand, and has to 
   expect(platform.verified.slice(0, 4)).toEqual(["bank/a 000", "bank/a 100", "bank/a 200", "bank/a 300"]);
 });
 
+test("a second release that overtakes the first run is measured against the time before both", async () => {
+  await using platform = await start({ minReadySeconds: 20 });
+  await platform.publish({ Store: bad }, 15_000);
+  expect([platform.releases(...trees), platform.verified]).toEqual(["100 000 000", ["bank/a 000"]]);
+  expect(await after(platform, platform.publish({ Store: { ...bad, release: 2, verifier: "new" } }))).toBe(
+    "200 000 000",
+  );
+  expect(platform.says("Store")).toMatch(/^RolloutStopped/);
+});
+
 test("an undo ends a run, and a resumed release is measured anew", async () => {
   await using platform = await start();
   await platform.publish({ Store: { release: 1, flaw: "hangs" } });

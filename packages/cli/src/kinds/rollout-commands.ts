@@ -18,9 +18,9 @@ import { type ConnectionFlags, connectOptions } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { listSome } from "./format-preview.ts";
 import { printingProgress, reportFailure } from "./progress.ts";
-import { verifyAgain } from "./run-command.ts";
 import { printTerminations } from "./terminations.ts";
 import { printUndoPlan } from "./undo-plan.ts";
+import { noteFailures } from "./verify-again.ts";
 
 export interface RolloutFlags extends ConnectionFlags, EnvironmentList {
   readonly wait: boolean;
@@ -38,6 +38,11 @@ const planLimitMs = 8_000;
 export async function runUndo(name: string, flags: RolloutFlags, host: CliHost): Promise<ExitCode> {
   await using client = await connect(connectOptions(flags, host));
   const scope = await findUndone(name, flags, { client, signal: host.interrupted });
+  const verifyAgain = noteFailures(
+    scope.undone.map(({ metadata }) => metadata.name ?? ""),
+    client,
+    host,
+  );
   await printUndoPlan(scope, client, host, flags.dryRun ? undefined : Math.min(planLimitMs, flags.timeout * 1000));
   if (scope.spared.length > 0) {
     const advice = `To undo all of it: ${remedy("Undo", `${scope.undone[0]?.spec.kind} --release`)}`;
@@ -52,15 +57,8 @@ export async function runUndo(name: string, flags: RolloutFlags, host: CliHost):
     host.stderr.write(`warning: that revision was already withdrawn. ${advice}\n`);
   }
   const exitCode = await follow(changes, flags, client, host);
-  if (exitCode === exitCodes.success)
-    return flags.wait
-      ? await verifyAgain(
-          changes.map((each) => each.name),
-          client,
-          flags,
-          host,
-        )
-      : exitCode;
+  const verified = flags.wait ? await verifyAgain(flags) : exitCodes.success;
+  if (exitCode === exitCodes.success) return verified;
   host.stderr.write(
     "An undo restores no schema and no right. If the earlier code needs those, use slipway rollback.\n",
   );

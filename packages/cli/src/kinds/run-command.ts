@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { findTarget, parseTarget } from "@slipway/applications/explain";
 import { mapBounded, refOfChild } from "@slipway/deploy/engine";
 import { connect } from "@slipway/deploy/node";
-import { printable, readFailedVerifications, recordedChildren } from "@slipway/kinds/operations";
+import { printable, recordedChildren } from "@slipway/kinds/operations";
 import { builtInScope, formatReference, type KubeClient, type KubernetesObject, numberAt } from "@slipway/objects";
 import { pause, refOf } from "@slipway/objects/cluster";
 import {
@@ -43,12 +43,14 @@ export async function runAction(name: string, action: string, flags: RunFlags, h
   return await runAll(all.length > 0 ? all : [{ instance, action }], client, flags, host);
 }
 
-interface Run {
+export interface Run {
   readonly instance: KubernetesObject;
   readonly action: string;
+  /** Whether a failure is only reported. @default false */
+  readonly mayFail?: boolean;
 }
 
-type Patience = Pick<RunFlags, "wait" | "timeout">;
+export type Patience = Pick<RunFlags, "wait" | "timeout">;
 
 /** Those of an instance, and of all that it nests. */
 async function findVerifications(
@@ -69,31 +71,16 @@ async function findVerifications(
   return found;
 }
 
-/** After an undo: runs the verifications again that had failed. Only one that passed before its release has to pass now. */
-export async function verifyAgain(
-  kinds: readonly string[],
+export async function runAll(
+  runs: readonly Run[],
   client: KubeClient,
   flags: Patience,
   host: CliHost,
 ): Promise<ExitCode> {
-  const signal = host.interrupted;
-  const failed = (await Promise.all(kinds.map((kind) => readFailedVerifications(kind, client, signal)))).flat();
-  const distinct = new Map(failed.map((each) => [`${formatReference(each.instance)} ${each.name}`, each]));
-  const codes = await mapBounded(
-    [...distinct.values()],
-    concurrentRuns,
-    async ({ instance: ref, name: action, hadFailedBefore }) => {
-      const instance = await client.get(ref, { signal });
-      const code = instance && (await runOne({ instance, action }, client, flags, host));
-      return hadFailedBefore ? undefined : code;
-    },
-  );
-  return codes.includes(exitCodes.failure) ? exitCodes.failure : exitCodes.success;
-}
-
-async function runAll(runs: readonly Run[], client: KubeClient, flags: Patience, host: CliHost): Promise<ExitCode> {
   const codes = await mapBounded(runs, concurrentRuns, (run) => runOne(run, client, flags, host));
-  return codes.includes(exitCodes.failure) ? exitCodes.failure : exitCodes.success;
+  return codes.some((code, index) => code === exitCodes.failure && !runs[index]?.mayFail)
+    ? exitCodes.failure
+    : exitCodes.success;
 }
 
 async function runOne(

@@ -41,11 +41,11 @@ function testsOf(construct: AnyConstruct): readonly ApiObject[] | undefined {
   });
 }
 
-/** A release compares the results of many instances, so the name is the construct's path without the name of the instance. */
+/** A release compares the results of many instances, so the name is the construct's path without a leading name of the instance. */
 function nameOf(job: AnyConstruct): string {
   const words = (text: string): string => `-${text}-`.toLowerCase().replace(/[^a-z0-9]+/g, "-");
   const path = job.node.path.slice(Chart.of(job).node.path.length);
-  const rest = words(path).replace(words(currentRender("verify").name), "-");
-  const name = rest === "-" ? words(path) : rest;
+  const [whole, own] = [words(path), words(currentRender("verify").name)];
+  const name = whole.startsWith(own) && whole !== own ? whole.slice(own.length) : whole;
   return name.slice(-50).replace(/^-|-$/g, "") || "job";
 }

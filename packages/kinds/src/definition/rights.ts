@@ -30,6 +30,19 @@ export function droppedRights(before: Rights, after: Rights): readonly Right[] {
   ].filter((right) => !hasRight(after, right));
 }
 
+/** The entries of both, with those of `first` in their places. */
+export function unionOf(first: Rights, second: Rights): Rights {
+  const both = <Entry>(a?: readonly Entry[], b?: readonly Entry[]): readonly Entry[] | undefined =>
+    a && b ? [...new Map([...a, ...b].map((each) => [JSON.stringify(each), each])).values()] : (a ?? b);
+  return {
+    creates: both(first.creates, second.creates) ?? [],
+    clusterCreates: both(first.clusterCreates, second.clusterCreates),
+    reads: both(first.reads, second.reads),
+    fixedReads: both(first.fixedReads, second.fixedReads),
+    clusterReads: both(first.clusterReads, second.clusterReads),
+  };
+}
+
 export function hasRight(rights: Rights, { setting, resource, namespace, scope }: Right): boolean {
   if (namespace !== undefined)
     return (rights.fixedReads ?? []).some((each) => each.resource === resource && each.namespace === namespace);

@@ -1,6 +1,7 @@
 import type { KubeClient, ObjectRef } from "@slipway/objects";
 import { parseKey } from "../definition/names.ts";
-import { verifiersOf } from "../scheduler/verifiers.ts";
+import { isUnproven } from "../rollout-model/blame.ts";
+import { resultOf, verifiersOf } from "../scheduler/verifiers.ts";
 import { findRelease } from "./find-definition.ts";
 import { readMembers } from "./read-linked.ts";
 
@@ -12,7 +13,7 @@ export interface FailedVerification {
   readonly hadFailedBefore: boolean;
 }
 
-/** The verifications that have failed after their last move, in all trees that have an instance of the named kind. */
+/** The verifications that fail with the revisions that their trees run now, in the trees that have a kind's latest revision or an abandoned one. */
 export async function readFailedVerifications(
   kind: string,
   client: KubeClient,
@@ -20,12 +21,19 @@ export async function readFailedVerifications(
 ): Promise<readonly FailedVerification[]> {
   const { definition, linked } = await findRelease(kind, {}, client, signal);
   const members = await readMembers(linked, client, signal);
-  const trees = new Set(members.flatMap((each) => (each.kind.definition === definition ? [each.tree] : [])));
-  return [...trees].flatMap(verifiersOf).flatMap(({ member, name, before, after }) => {
-    const { group, version, kind } = member.kind.definition.spec;
-    const instance = { group, version, kind, ...parseKey(member.instance.key) };
-    return after?.failure === undefined
-      ? []
-      : { instance, name, message: after.failure, hadFailedBefore: before?.failure !== undefined };
-  });
+  const moved = members.filter(
+    ({ kind, instance: { revision } }) =>
+      kind.definition === definition && (revision === kind.latest || isUnproven(revision, kind)),
+  );
+  const trees = new Set(moved.map(({ tree }) => tree));
+  return [...trees]
+    .flatMap(verifiersOf)
+    .filter(resultOf)
+    .flatMap(({ member, name, before, after }) => {
+      const { group, version, kind } = member.kind.definition.spec;
+      const instance = { group, version, kind, ...parseKey(member.instance.key) };
+      return after?.failure === undefined
+        ? []
+        : { instance, name, message: after.failure, hadFailedBefore: before?.failure !== undefined };
+    });
 }

@@ -19,7 +19,7 @@ export { asControllerAccount } from "./controller-account.ts";
 export { describeDataHolders, describeDeletedData } from "./data-holders.ts";
 export { isKindDefinition, printable } from "./definitions.ts";
 export { prepareKindDeletion } from "./delete-kinds.ts";
-export { readFailedVerifications } from "./failed-verifications.ts";
+export { type FailedVerification, readFailedVerifications } from "./failed-verifications.ts";
 export { findDefinition, findRelease } from "./find-definition.ts";
 export { prepareReturn } from "./follow-return.ts";
 export { followRollout } from "./follow-rollout.ts";

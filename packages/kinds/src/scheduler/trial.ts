@@ -32,7 +32,7 @@ export function trialBefore(tree: Tree, { lagging, isUrgent }: Target, release: 
   const verifiers = runnable(all, release);
   // A tree that has part of this release, or an abandoned one, is measured against how it was before that.
   const hasBegun = tree.some(({ kind, instance }) => release.kinds.includes(kind) && hasUnprovenChange(instance, kind));
-  if (verifiers.length === 0 || (hasBegun && verifiers.every(({ before }) => isPass(before)))) return undefined;
+  if (verifiers.length === 0 || (hasBegun && verifiers.some(({ before }) => isPass(before)))) return undefined;
 
   const target = [...new Set(lagging.map(({ kind }) => kind.latest))].sort(byCodeUnit);
   const trial = { tree, when: "before", subject: { ...subjectOf(tree), target }, sinceMs: 0, verifiers } as const;

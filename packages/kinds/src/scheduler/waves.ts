@@ -10,6 +10,7 @@ import type { Release } from "./release.ts";
 import type { Behind, Moving, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
 import { comesAfter, hasMoved, type Member } from "./trees.ts";
+import { verifiersOf } from "./verifiers.ts";
 
 const healths = ["broken", "ready", "down"] as const;
 
@@ -26,7 +27,7 @@ export function inOrder(due: readonly Behind[]): readonly Behind[] {
       each,
       health: healths.indexOf(each.health),
       isIdle: Number(idleIn(each).length > 0),
-      weight: 2 * weightOf(each) + Number(each.trial !== undefined),
+      weight: 2 * weightOf(each) + Number(each.trial !== undefined || verifiersOf(each.tree).length > 0),
       key: each.tree[0].instance.key,
     }))
     .sort((a, b) => a.health - b.health || a.isIdle - b.isIdle || b.weight - a.weight || byCodeUnit(a.key, b.key))

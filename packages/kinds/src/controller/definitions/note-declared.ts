@@ -8,7 +8,7 @@ import {
   formatDeclared,
 } from "../../definition/declared.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
-import { droppedRights } from "../../definition/rights.ts";
+import { droppedRights, unionOf } from "../../definition/rights.ts";
 import { nameOf } from "../../rollout-model/links.ts";
 import { storedRevisions } from "../rollouts/revisions.ts";
 
@@ -26,8 +26,11 @@ export async function noteDeclared(definition: KindDefinition, own: string, clus
     const { name, annotations } = stored.metadata;
     const [text, before] = [annotations?.[declaredAnnotation], declaredOf(stored)];
     if (unpatchable.has(stored) || (text !== undefined && (name !== own || before === undefined))) continue;
-    // The same code may still need what a patch has only taken away.
-    const rights = before && droppedRights(now.rights, before.rights).length === 0 ? before.rights : now.rights;
+    // The same code may still need what a patch has taken away.
+    const rights =
+      before && droppedRights(now.rights, before.rights).length === 0
+        ? before.rights
+        : unionOf(before?.rights ?? now.rights, now.rights);
     const declared: Declared = name === own ? { ...now, rights } : { rights };
     if (formatDeclared(declared) === text) continue;
     const value = { ...annotations, [declaredAnnotation]: formatDeclared(declared) };
