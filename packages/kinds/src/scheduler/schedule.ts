@@ -59,7 +59,7 @@ export function schedule(linked: readonly KindFacts[], cluster: Cluster): readon
     if (step.do === "move") for (const { tree, kind } of step.members) taken.set(tree, kind);
     if (step.do === "wait" && step.for === "verification")
       for (const { tree } of step.trials) taken.set(tree, release.kinds[0] as Kind); // a release that waits has one
-    return { release, standings, step, requests: requestsOf(step, standings) };
+    return { release, standings, step, requests: requestsOf(release, step, standings) };
   });
 }
 

@@ -3,7 +3,7 @@ import { byCodeUnit } from "@slipway/objects";
 import { answerTo, type VerificationRequest } from "../record/verifications.ts";
 import { hasUnprovenChange } from "../rollout-model/blame.ts";
 import { changeOf, isAffected, isExcused, isOnTrial } from "./fault.ts";
-import { type Effects, isUnderWay } from "./kind.ts";
+import { type Effects, isUnderWay, needsProof } from "./kind.ts";
 import type { Release } from "./release.ts";
 import type { Target } from "./target.ts";
 import { hasMoved, type Member, type Tree } from "./trees.ts";
@@ -44,6 +44,17 @@ export function trialBefore(tree: Tree, { lagging, isUrgent }: Target, release: 
       upcomingOf(member)?.some((each) => each.name === name && each.isChanged),
   );
   return changed.length === 0 ? undefined : { ...trial, onlyFor: changed.map(({ id }) => id) };
+}
+
+/**
+ * A tree that still tries another release first runs its verifications for that one. A failure that has set in meanwhile would otherwise
+ * count as the tree's own, and clear the revision that has caused it.
+ */
+export function trialForOthers(before: Trial, { members }: Release): Trial {
+  const { tree, sinceMs } = before;
+  const isTrying = tree.some((each) => !members.includes(each.kind) && needsProof(each.kind) && isOnTrial(each));
+  const verifiers = isTrying ? thoseThat("open", before).filter((each) => each.form && isPass(each.before)) : [];
+  return { tree, when: "after", subject: subjectOf(tree), sinceMs, verifiers };
 }
 
 /** The verifications that a tree will have once these members have moved. */

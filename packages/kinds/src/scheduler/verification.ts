@@ -7,7 +7,7 @@ import type { Release } from "./release.ts";
 import type { Behind, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
 import { hasMoved, type Member } from "./trees.ts";
-import { isPassed, type Trial, thoseThat } from "./trial.ts";
+import { isPassed, type Trial, thoseThat, trialForOthers } from "./trial.ts";
 import { isPass, type Verifier } from "./verifiers.ts";
 import { beginTurn, innermost, inOrder } from "./waves.ts";
 
@@ -35,7 +35,12 @@ export function verifyAndBegin(release: Release, due: readonly Behind[], peers: 
   if (next.length === 0) return { do: "wait", for: "gates", trees: gated };
   const step = beginTurn(release, next, peers, tried);
   const dueMs = Math.max(...release.kinds.map(({ record }) => record.release.dueMs ?? 0)) || release.fleet.nowMs;
-  const trials = step.begins.flatMap(({ trial }) => (trial ? { ...trial, sinceMs: dueMs - freshMs } : []));
+  const trials = step.begins.flatMap(({ trial }) => {
+    if (trial === undefined) return [];
+    const own = { ...trial, sinceMs: dueMs - freshMs };
+    const owed = trialForOthers(own, release);
+    return isOpen(owed) ? owed : own;
+  });
   return trials.some(isOpen) ? { do: "wait", for: "verification", trials, dueMs } : step;
 }
 
@@ -114,12 +119,9 @@ export function verifyMoved(release: Release, standings: Standings, sinceMs = 0)
   const { settings, fleet, members } = release;
   const open = trialsAfter(standings, sinceMs).filter(isOpen);
   if (open.length === 0) return undefined;
-  const steadyMs = ({ tree }: Trial): number =>
-    settings.minReadySeconds &&
-    Math.max(...tree.map(({ instance }) => instance.readySinceMs ?? 0)) + settings.minReadySeconds * 1000;
   const isFree = ({ tree }: Trial): boolean =>
     !fleet.taken.has(tree) || members.some((each) => each === fleet.taken.get(tree));
-  const trials = open.filter((each) => isFree(each) && steadyMs(each) <= fleet.nowMs).slice(0, settings.maxWave);
+  const trials = open.filter((each) => isFree(each) && isSteady(each, release)).slice(0, settings.maxWave);
   if (trials.length > 0) return { do: "wait", for: "verification", trials };
   const trees = standings.filter(({ tree }) => tree === open[0]?.tree);
   return { do: "wait", for: "settling", trees, as: "proof" };
@@ -136,7 +138,11 @@ export function awaitPostponed({ settings }: Release, standings: Standings, sinc
 }
 
 /** What the release asks of its instances with this step. An instance ends a run that is no longer asked for. */
-export function requestsOf(step: Step, standings: Standings): ReadonlyMap<Member, VerificationRequest> {
+export function requestsOf(
+  release: Release,
+  step: Step,
+  standings: Standings,
+): ReadonlyMap<Member, VerificationRequest> {
   const wait = step.do === "wait" ? step : undefined;
   const asked = wait?.for === "verification" || wait?.for === "postponed" ? wait.trials : [];
   const others = standings.flatMap(({ trial }) => trial ?? []);
@@ -145,7 +151,7 @@ export function requestsOf(step: Step, standings: Standings): ReadonlyMap<Member
   const hasFailure =
     isStopped && standings.some((each) => each.is === "failed" && each.verifier && isFailing(each.member));
   const trials = [
-    ...(hasFailure ? trialsAfter(standings, 0).filter(isOpen) : []),
+    ...(hasFailure ? trialsAfter(standings, 0).filter((each) => isOpen(each) && isSteady(each, release)) : []),
     ...(isStopped ? [] : others.filter(({ verifiers }) => verifiers.some(({ postponed }) => postponed))),
     ...asked,
   ];
@@ -162,6 +168,11 @@ export function requestsOf(step: Step, standings: Standings): ReadonlyMap<Member
 
 function trialsAfter(standings: Standings, sinceMs: number): readonly Trial[] {
   return standings.flatMap(({ trial }) => (trial?.when === "after" ? { ...trial, sinceMs } : []));
+}
+
+function isSteady({ tree }: Trial, { settings: { minReadySeconds }, fleet }: Release): boolean {
+  const latestMs = fleet.nowMs - minReadySeconds * 1000;
+  return minReadySeconds === 0 || tree.every(({ instance }) => (instance.readySinceMs ?? 0) <= latestMs);
 }
 
 function isOpen(trial: Trial): boolean {
