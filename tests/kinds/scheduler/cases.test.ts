@@ -2,13 +2,14 @@ import { expect, test } from "vitest";
 import { cases, sweeps } from "./cases.ts";
 import { formatHistory, type History } from "./history.ts";
 import { play } from "./play.ts";
+import { verifiedCases } from "./verified-cases.ts";
 
 async function expectNoViolation(history: History): Promise<void> {
   const { violations, trace } = await play(history);
   expect([...violations.keys()], `\n${formatHistory(history)}\n${trace.join("\n")}\n`).toEqual([]);
 }
 
-test.for(cases)("%s", ([, history]) => expectNoViolation(history));
+test.for([...cases, ...verifiedCases])("%s", ([, history]) => expectNoViolation(history));
 
 test.for(sweeps)("%s", async ([, histories]) => {
   for (const history of histories) await expectNoViolation(history);

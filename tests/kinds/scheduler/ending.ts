@@ -1,6 +1,6 @@
 import type { Fleet } from "./fleet.ts";
-import type { Step } from "./history.ts";
-import { type Codes, isMismatched } from "./kinds.ts";
+import { isOwnFailure, type Step } from "./history.ts";
+import { type Codes, isFaulty, isMismatched } from "./kinds.ts";
 import { gateOf, isPaused, publishedCodes, rootOf } from "./view.ts";
 
 /** Every history ends alike: all obstacles go, bad code is fixed, and the operator passes the gates that the definitions name. */
@@ -11,13 +11,18 @@ export function* endingOf(fleet: Fleet): Generator<Step> {
   for (const [kind, { spec }] of fleet.definitions)
     if (spec.rollout.hold.length > 0) yield { do: "hold", kind, namespaces: [] };
   for (const namespace of fleet.windows.keys()) yield { do: "window", namespace, opensInMinutes: 0 };
+  for (const { key, trouble } of fleet.trees.values()) if (trouble) yield { do: "trouble", tree: key };
 
-  // After an undo, or the loss of its only witness, a release may wait for a person. A new one does not.
-  const renewsAll = steps.some((each) => each.do === "undo" || each.do === "delete");
+  // After an undo, a tenant's own failure or the loss of its only witness, a release may wait for a person. A new one does not.
+  const renewsAll = steps.some((each) => each.do === "undo" || each.do === "delete" || isOwnFailure(each));
   const [present, codes] = [publishedCodes(fleet), {} as Codes];
   for (const kind of kinds)
-    if (renewsAll || present[kind]?.flaw || (kind === "Shop" && isMismatched(present)))
-      codes[kind] = { version: 99, protocol: present.Store?.protocol ?? 0 };
+    if (renewsAll || isFaulty(present[kind]) || (kind === "Shop" && isMismatched(present)))
+      codes[kind] = {
+        version: 99,
+        protocol: present.Store?.protocol ?? 0,
+        ...(present[kind]?.verifier !== undefined && { verifier: 99 }),
+      };
   if (Object.keys(codes).length > 0) yield { do: "commit", codes };
   yield { do: "rest" };
 

@@ -1,7 +1,7 @@
 /** What a cluster would store. Objects are replaced, and never changed in place. */
 import type { Live } from "../live.ts";
 import { Clock, startMs } from "./clock.ts";
-import type { History } from "./history.ts";
+import type { History, Trouble } from "./history.ts";
 import type { Code, Codes, KindName } from "./kinds.ts";
 
 export interface Tree {
@@ -11,6 +11,19 @@ export interface Tree {
   readonly members: Map<KindName, Member>;
   /** What its members run. */
   readonly codes: Codes;
+  readonly hasOption: boolean;
+  trouble?: Trouble | undefined;
+}
+
+/** One run of a verification. */
+export interface Job {
+  readonly request: string;
+  readonly when: "before" | "after";
+  /** Those of its tree when it began. */
+  readonly revisions: readonly string[];
+  readonly outcome: "passes" | Trouble;
+  readonly startMs: number;
+  readonly endMs: number;
 }
 
 export interface Member {
@@ -18,14 +31,20 @@ export interface Member {
   readonly tree: Tree;
   object: Live;
   pods?: { readonly template: string; readonly readyAtMs: number };
+  job?: Job | undefined;
+  /** The Jobs that have passed or failed, the newest last. */
+  readonly results: Job[];
 }
 
 export interface Watcher {
   definitionChanged?(kind: KindName, before: Live | undefined): void;
   instanceChanged?(member: Member, before: Live | undefined): void;
+  jobEnded?(member: Member, job: Job): void;
   /** A tree is gone, or a Namespace has changed. */
   otherChanged?(): void;
 }
+
+const untimed = (object: Live | undefined) => JSON.stringify(object, (key, value) => (key === "untilMs" ? 0 : value));
 
 export class Fleet {
   readonly history: History;
@@ -67,11 +86,19 @@ export class Fleet {
 
   storeInstance(tree: Tree, kind: KindName, object: Live): void {
     const found = tree.members.get(kind);
-    const [before, member] = [found?.object, found ?? { kind, tree, object }];
-    member.object = this.#stamp(object);
+    const [before, member] = [found?.object, found ?? { kind, tree, object, results: [] }];
+    // Runs are repeated for as long as a quota refuses them, and the fleet rests all the same.
+    const isRepeat = tree.trouble === "has no result" && untimed(before) === untimed(object);
+    member.object = this.#stamp(object, isRepeat);
     tree.members.set(kind, member);
     if (object.status?.revision) tree.codes[kind] = this.codeOf(object.status.revision);
     for (const each of this.watchers) each.instanceChanged?.(member, before);
+  }
+
+  endJob(member: Member, job: Job): void {
+    member.job = undefined;
+    if (job.outcome !== "has no result") member.results.push({ ...job, endMs: this.clock.nowMs });
+    for (const each of this.watchers) each.jobEnded?.(member, job);
   }
 
   deleteTree(key: string): void {
@@ -91,8 +118,8 @@ export class Fleet {
     this.trace.push(`${((this.clock.nowMs - startMs) / 1000).toFixed(3).padStart(9)} ${line}`);
   }
 
-  #stamp(object: Live): Live {
-    this.changedMs = this.clock.nowMs;
+  #stamp(object: Live, isRepeat = false): Live {
+    if (!isRepeat) this.changedMs = this.clock.nowMs;
     return { ...object, metadata: { ...object.metadata, resourceVersion: `${++this.version}` } };
   }
 }

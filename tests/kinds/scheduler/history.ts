@@ -18,6 +18,8 @@ export const promptTiming = {
   sibling: 10,
   /** Until new pods are ready. */
   pods: 2_000,
+  /** Until the Job of a verification ends, unless it hangs. */
+  job: 3_000,
 };
 export type Timing = typeof promptTiming;
 
@@ -26,7 +28,11 @@ export interface Order {
   readonly tree: string;
   readonly kind: KindName;
   readonly lacksStore?: boolean;
+  readonly hasOption?: boolean;
 }
+
+/** A Job that hangs fails at the deadline. One has no result if it is deleted, or refused by a quota. */
+export type Trouble = "fails" | "hangs" | "has no result";
 
 export interface Commit {
   readonly do: "commit";
@@ -52,6 +58,9 @@ export type Step =
   | Command
   | ({ readonly do: "order" } & Order)
   | { readonly do: "addStore" | "pauseTree" | "unpauseTree" | "delete"; readonly tree: string }
+  /** What each Job of the tree does from now on, for a reason of the tenant's own. Without `job`, the trouble ends. */
+  | { readonly do: "trouble"; readonly tree: string; readonly job?: Trouble }
+  | { readonly do: "deleteJobs" }
   | { readonly do: "hold"; readonly kind: KindName; readonly namespaces: readonly string[] }
   | { readonly do: "window"; readonly namespace: string; readonly opensInMinutes: number }
   /** The leader dies once this many more statuses of definitions have landed. */
@@ -61,11 +70,15 @@ export type Step =
   /** These trees are ready, and their members run these versions, inner ones first: `1 0 1`. */
   | { readonly do: "expect"; readonly versions: Readonly<Record<string, string>> };
 
+export const isOwnFailure = (step: Step) => step.do === "trouble" && (step.job === "fails" || step.job === "hangs");
+
 export interface History {
   readonly kinds: readonly KindName[];
   /** They are ready with version 0 before the first step. */
   readonly trees: readonly Order[];
   readonly steps: readonly Step[];
+  /** The kinds whose version 0 has a verification. Proofs are judged only if this is present. */
+  readonly verified?: readonly KindName[];
   /** The kinds that declare the stages. */
   readonly staged?: readonly KindName[];
   readonly waitSeconds?: number;

@@ -11,6 +11,8 @@ export const nested: Record<KindName, readonly KindName[]> = {
 };
 export const group = "acme.example";
 export const deadlineSeconds = 45;
+export const leakSeconds = 15;
+export const verificationName = "verify.request";
 
 /** What a revision does. */
 export interface Code {
@@ -23,22 +25,55 @@ export interface Code {
   readonly protocol?: number;
   /** A Store stays ready while it `misleads` its parent or `poisons` its sibling. Code that `throws` fails its check. */
   readonly flaw?: "crashes" | "throws" | "misleads" | "poisons";
+  /** The form of its verification. A `broken` one fails everywhere. @default it has none */
+  readonly verifier?: number | "broken";
+  /** A field of the pods that only the trees with `hasOption` get. @default 0 */
+  readonly option?: number;
+  /** The pods stay ready, and only a verification notices. Pods whose code `leaks` work for `leakSeconds`. */
+  readonly defect?: "fails" | "hangs" | "leaks";
+  /** Whether the defect is in the option. */
+  readonly needsOption?: boolean;
+}
+
+interface Spec {
+  readonly hasOption: boolean;
 }
 
 export type Codes = Partial<Record<KindName, Code>>;
 
 export const definitionNameOf = (kind: KindName) => `${kind.toLowerCase()}s.${group}`;
 
-export function revisionOf(kind: KindName, { version, image, secret, protocol, flaw }: Code): string {
+export function revisionOf(kind: KindName, { version, image, secret, protocol, flaw, ...rest }: Code): string {
+  const { verifier, option, defect, needsOption } = rest;
   const traits = [image !== undefined && `i${image}`, secret && `s${secret}`, protocol && `p${protocol}`, flaw];
+  traits.push(verifier !== undefined && `v${verifier}`, option && `o${option}`, needsOption && "option", defect);
   return [kind.toLowerCase(), version, ...traits.filter(Boolean)].join("-");
 }
 
-export const podsOf = ({ version, image = version, protocol = 0, flaw }: Code) =>
-  `${image} ${protocol} ${flaw === "crashes"}`;
+export function firstCodes(kinds: readonly KindName[], verified: readonly KindName[] = []): Codes {
+  return Object.fromEntries(
+    kinds.map((kind) => [kind, { version: 0, ...(verified.includes(kind) && { verifier: 0 }) }]),
+  );
+}
+
+export const isFaulty = (code: Code | undefined) =>
+  (code?.flaw ?? code?.defect) !== undefined || code?.verifier === "broken";
+export const defectOf = (code: Code | undefined, { hasOption }: Spec) =>
+  hasOption || !code?.needsOption ? code?.defect : undefined;
+
+const imageOf = ({ version, image = version, protocol = 0, flaw, defect, needsOption }: Code) =>
+  `${image} ${protocol} ${flaw === "crashes"} ${needsOption ? undefined : defect}`;
+const optionOf = ({ option = 0, defect, needsOption }: Code, { hasOption }: Spec) =>
+  hasOption ? `${option} ${needsOption ? defect : undefined}` : "";
+export const podsOf = (code: Code, spec: Spec) => `${imageOf(code)} ${optionOf(code, spec)}`;
 export const secretOf = ({ secret = 0, flaw }: Code) =>
   `${secret} ${flaw === "poisons" || flaw === "misleads" ? flaw : ""}`;
-export const childrenOf = (code: Code) => `${podsOf(code)} ${secretOf(code)}`;
+
+/** The fields of an instance's children in which two revisions differ. */
+export function changesOf(from: Code, to: Code, spec: Spec): string[] {
+  const fields = Object.entries({ image: imageOf, option: optionOf, secret: secretOf });
+  return fields.flatMap(([name, read]) => (read(from, spec) === read(to, spec) ? [] : name));
+}
 
 export function canShareTree(a: KindName, b: KindName): boolean {
   return kindNames.some((root) => [a, b].every((each) => each === root || nested[root].includes(each)));

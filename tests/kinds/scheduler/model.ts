@@ -3,12 +3,13 @@ import { RevisionEffects } from "../../../packages/kinds/src/controller/rollouts
 import { isLatestWithdrawn, statusOf } from "../../../packages/kinds/src/definition/definition-status.ts";
 import type { KindDefinition } from "../../../packages/kinds/src/definition/kind-definition.ts";
 import { formatKey, instanceLabel } from "../../../packages/kinds/src/definition/names.ts";
+import type { VerificationRequest } from "../../../packages/kinds/src/record/verifications.ts";
 import { assignmentOf, revisionFor } from "../../../packages/kinds/src/rollout-model/assignment.ts";
 import { revisionChangeAfter } from "../../../packages/kinds/src/rollout-model/blame.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "../../../packages/kinds/src/rollout-model/instance.ts";
 import { comesEarly } from "../../../packages/kinds/src/scheduler/arrival.ts";
 import type { KindFacts } from "../../../packages/kinds/src/scheduler/kind.ts";
-import { schedule } from "../../../packages/kinds/src/scheduler/schedule.ts";
+import { requestsFor, schedule } from "../../../packages/kinds/src/scheduler/schedule.ts";
 import { type KindWrite, statusesOf } from "../../../packages/kinds/src/scheduler/statuses.ts";
 import { type TreeView, treeViewOf } from "../../../packages/kinds/src/scheduler/tree-view.ts";
 import type { Live } from "../live.ts";
@@ -25,6 +26,7 @@ export function acceptedRevisionOf(definition: Live, published: string, all: rea
 export function newLeader(): Leader {
   const memories = new Map<string, { effects: RevisionEffects; isWithdrawn: boolean; recentUntilMs: number }>();
   const views = new Map<string, TreeView>();
+  const requests = new Map<string, ReadonlyMap<string, VerificationRequest>>();
   let informedMs: number | undefined;
 
   function factsOf({ name, definition, instances: objects }: KindInput, nowMs: number): KindFacts {
@@ -41,6 +43,7 @@ export function newLeader(): Leader {
       instances,
       isRecent: nowMs < memory.recentUntilMs,
       unaffected: effects.unaffected,
+      effects: effects.byInstance,
       isUnchecked,
       refusal: publishedOf(definition) === revision ? undefined : "early",
     };
@@ -61,6 +64,7 @@ export function newLeader(): Leader {
         if (check === undefined) {
           const writes = statusesOf(all);
           for (const { kind, scheduled } of writes) views.set(kind.name, treeViewOf(kind, scheduled));
+          for (const { kind } of writes) requests.set(kind.name, requestsFor(kind, all));
           const ends = [...memories.values()].map(({ recentUntilMs }) => recentUntilMs - nowMs).filter((ms) => ms > 0);
           const delays = [...writes.flatMap(({ delayMs }) => delayMs ?? []), ...ends];
           return { writes: writes.map(writeOf), delayMs: delays.length > 0 ? Math.min(...delays) : undefined };
@@ -82,6 +86,7 @@ export function newLeader(): Leader {
       const inTree = () => views.get(name)?.revisionOfNew(parentId, namespace);
       return revisionFor(instance, assignmentOf(definition, revisions), revisions, inTree);
     },
+    requestFor: (key, { name }) => requests.get(name)?.get(key),
     revisionChange: (instance, status, { name, definition }) =>
       revisionChangeAfter(instance, status, definition, () => views.get(name)?.noteOf(formatKey(instance.metadata))),
   };

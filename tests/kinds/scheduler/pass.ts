@@ -4,7 +4,8 @@ import { conditionsFor } from "../../../packages/kinds/src/controller/conditions
 import { waitedBy } from "../../../packages/kinds/src/controller/instances/timing.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../packages/kinds/src/definition/outcome.ts";
 import type { Fleet, Member } from "./fleet.ts";
-import { childrenOf, deadlineSeconds, fails, group, type KindName, nested, podsOf, secretOf } from "./kinds.ts";
+import { tendJob } from "./jobs.ts";
+import { deadlineSeconds, fails, group, type KindName, nested, podsOf, secretOf } from "./kinds.ts";
 import type { Leader, StoredKind } from "./seam.ts";
 import { createMember } from "./tenant.ts";
 import { conditionOf, is, isPaused, runs } from "./view.ts";
@@ -15,6 +16,7 @@ export interface Pass {
   readonly stored: StoredKind;
   /** How long new pods take to become ready. */
   readonly podsMs: number;
+  readonly jobMs: number;
 }
 
 const deadlineMs = deadlineSeconds * 1000;
@@ -34,7 +36,7 @@ export function passOver(member: Member, pass: Pass): number | undefined {
   const inner = nested[kind].filter((each) => each !== "Store" || !object.spec.lacksStore);
   for (const each of inner) if (!tree.members.has(each)) createMember(fleet, tree, each);
   const isFailing = fails(kind, { ...tree.codes, [kind]: code });
-  const template = `${podsOf(code)} ${isFailing} ${kind === "Front" && tree.codes.Store && secretOf(tree.codes.Store)}`;
+  const template = `${podsOf(code, tree)} ${isFailing} ${kind === "Front" && tree.codes.Store && secretOf(tree.codes.Store)}`;
   if (member.pods?.template !== template)
     member.pods = { template, readyAtMs: isFailing ? Infinity : nowMs + pass.podsMs };
 
@@ -42,11 +44,17 @@ export function passOver(member: Member, pass: Pass): number | undefined {
   const leftMs = deadlineMs - (isNew ? 0 : waitedBy(object, nowMs, deadlineMs));
   const outcome = outcomeOf(member, startsInMs <= 0, leftMs <= 0);
   const children = [
-    { apiVersion: "apps/v1", kind: "Deployment", fingerprint: `${template} ${childrenOf(code)}` },
+    { apiVersion: "apps/v1", kind: "Deployment", fingerprint: `${template} ${secretOf(code)}` },
     ...inner.map(recordOf),
   ];
-  report(member, { revision, children }, outcome, isNew, pass);
-  const delayMs = Math.min(...[startsInMs, outcome.state === "reconciling" ? leftMs : 0].filter((ms) => ms > 0));
+  const request = isNew ? undefined : leader.requestFor(tree.key, stored);
+  const latest = fleet.codeOf(stored.revisions.at(-1) as string);
+  const { verifications, dueMs } = tendJob(member, { fleet, code, latest, request, jobMs: pass.jobMs });
+  const reconciled = { actions: { verifications: JSON.parse(JSON.stringify(verifications)) } };
+  report(member, { revision, children, reconciled }, outcome, isNew, pass);
+  const delayMs = Math.min(
+    ...[startsInMs, dueMs - nowMs, outcome.state === "reconciling" ? leftMs : 0].filter((ms) => ms > 0),
+  );
   return delayMs < Infinity ? delayMs : undefined;
 }
 

@@ -8,10 +8,11 @@ import { judgeCommits } from "./judge/commits.ts";
 import { judgeDamage } from "./judge/damage.ts";
 import { judgeGates } from "./judge/gates.ts";
 import { judgeProgress } from "./judge/progress.ts";
+import { judgeProofs } from "./judge/proofs.ts";
 import type { Fail, Judge, Rule } from "./judge/rule.ts";
-import { deadlineSeconds } from "./kinds.ts";
+import { deadlineSeconds, firstCodes } from "./kinds.ts";
 import { publish, setHold } from "./publisher.ts";
-import { addStore, order, setPaused } from "./tenant.ts";
+import { addStore, deleteJobs, order, setPaused, setTrouble } from "./tenant.ts";
 import { tracerOf } from "./trace.ts";
 import { describeTree, gateOf, is, isSeen, isWithdrawn, publishedOf, revisionsOf, rootOf, says } from "./view.ts";
 
@@ -79,16 +80,15 @@ class Play implements Verdict {
 
   async #setUp(): Promise<void> {
     const fleet = this.#fleet;
-    await publish(fleet, {
-      do: "commit",
-      codes: Object.fromEntries(fleet.history.kinds.map((kind) => [kind, { version: 0 }])),
-    });
+    await publish(fleet, { do: "commit", codes: firstCodes(fleet.history.kinds, fleet.history.verified) });
     this.#controller = new Controller(fleet);
     await fleet.clock.pass(20_000);
     for (const each of fleet.history.trees) order(fleet, each);
     await fleet.clock.pass(980_000);
     this.trace.length = 0;
-    this.#judges = [judgeDamage, judgeGates, judgeProgress, judgeCommits].map((judge) => judge(fleet, this.fail));
+    this.#judges = [judgeDamage, judgeGates, judgeProgress, judgeCommits, judgeProofs].map((judge) =>
+      judge(fleet, this.fail),
+    );
     for (const each of [tracerOf(fleet), ...this.#judges]) fleet.watchers.add(each);
   }
 
@@ -109,6 +109,10 @@ class Play implements Verdict {
         return tree && setPaused(fleet, tree, step.do === "pauseTree");
       case "delete":
         return fleet.deleteTree(step.tree);
+      case "trouble":
+        return tree && setTrouble(tree, step.job);
+      case "deleteJobs":
+        return deleteJobs(fleet);
       case "hold":
         return setHold(fleet, step.kind, step.namespaces);
       case "window":

@@ -4,6 +4,8 @@ import type { RolloutStatus } from "../../../packages/kinds/src/definition/defin
 import type { KindDefinition } from "../../../packages/kinds/src/definition/kind-definition.ts";
 import type { ReconcileOutcome } from "../../../packages/kinds/src/definition/outcome.ts";
 import type { RevisionChange } from "../../../packages/kinds/src/record/revision-change.ts";
+import type { VerificationRequest } from "../../../packages/kinds/src/record/verifications.ts";
+import type { Effects } from "../../../packages/kinds/src/scheduler/kind.ts";
 import type { Live } from "../live.ts";
 
 export interface StoredKind {
@@ -20,6 +22,7 @@ export interface KindInput extends StoredKind {
   /** Renders these instances with the latest revision. */
   check(keys: readonly string[]): {
     readonly unaffected: ReadonlySet<string>;
+    readonly effects: ReadonlyMap<string, Effects>;
     readonly failures: readonly { readonly instance: string; readonly message: string }[];
   };
   /** Whether an instance's last pass under this leader has seen its children and its sibling's Secret as they are. */
@@ -46,5 +49,7 @@ export interface Leader {
   step(kinds: readonly KindInput[], namespaces: Namespaces, nowMs: number): Decision | Promise<Decision>;
   /** @param kind as of the last write that has landed */
   revisionFor(instance: Live, kind: StoredKind): string;
+  /** As of the last step, whether or not its writes have landed. */
+  requestFor(key: string, kind: Pick<StoredKind, "name">): VerificationRequest | undefined;
   revisionChange(instance: Live, status: JsonObject, kind: StoredKind): RevisionChange | undefined;
 }

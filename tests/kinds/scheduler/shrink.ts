@@ -12,7 +12,7 @@ export async function shrink(history: History, rule: Rule): Promise<History> {
 function* simplerHistories(history: History): Generator<History> {
   const { steps, trees } = history;
   for (const index of [...steps.keys()].reverse()) yield { ...history, steps: steps.toSpliced(index, 1) };
-  yield* withOneLess(history, ["kinds", "trees", "steps"]);
+  yield* withOneLess(history, ["kinds", "trees", "steps", "verified"]);
   for (const index of trees.keys()) yield { ...history, trees: trees.toSpliced(index, 1) };
   for (const [index, step] of steps.entries())
     for (const simpler of simplerSteps(step)) yield { ...history, steps: steps.with(index, simpler) };

@@ -3,13 +3,13 @@ import type { JsonObject } from "@slipway/objects";
 import { instanceLabel } from "../../../packages/kinds/src/definition/names.ts";
 import { instanceIdOf } from "../../../packages/kinds/src/record/parent.ts";
 import type { Fleet, Tree } from "./fleet.ts";
-import type { Order } from "./history.ts";
+import type { Order, Trouble } from "./history.ts";
 import { definitionNameOf, group, type KindName } from "./kinds.ts";
 import { rootOf } from "./view.ts";
 
-export function order(fleet: Fleet, { tree: key, kind, lacksStore = false }: Order): void {
+export function order(fleet: Fleet, { tree: key, kind, lacksStore = false, hasOption = false }: Order): void {
   if (fleet.trees.has(key)) return;
-  const tree: Tree = { key, kind, namespace: key.replace(/\/.*/, ""), members: new Map(), codes: {} };
+  const tree: Tree = { key, kind, namespace: key.replace(/\/.*/, ""), members: new Map(), codes: {}, hasOption };
   fleet.trees.set(key, tree);
   createMember(fleet, tree, kind, { lacksStore });
 }
@@ -34,6 +34,15 @@ export function addStore(fleet: Fleet, tree: Tree): void {
   const root = rootOf(tree);
   const metadata = { ...root.metadata, generation: (root.metadata.generation ?? 0) + 1 };
   if (root.spec.lacksStore) fleet.storeInstance(tree, tree.kind, { ...root, metadata, spec: { lacksStore: false } });
+}
+
+export function setTrouble(tree: Tree, trouble: Trouble | undefined): void {
+  tree.trouble = trouble;
+}
+
+export function deleteJobs({ trees }: Fleet): void {
+  for (const { members } of trees.values())
+    for (const member of members.values()) member.job &&= { ...member.job, outcome: "has no result" };
 }
 
 export function setPaused(fleet: Fleet, tree: Tree, isPaused: boolean): void {

@@ -1,10 +1,20 @@
 /** One leader's time in office: its caches, its queues and its writes. */
 import { formatTime, jsonEquals } from "@slipway/objects";
 import { conditionsFor } from "../../../packages/kinds/src/controller/conditions.ts";
+import type { Effects } from "../../../packages/kinds/src/scheduler/kind.ts";
 import type { Live } from "../live.ts";
 import type { Fleet, Member, Watcher } from "./fleet.ts";
 import type { Timing } from "./history.ts";
-import { type Code, childrenOf, type KindName, kindNames, nested, secretOf } from "./kinds.ts";
+import {
+  type Code,
+  changesOf,
+  definitionNameOf,
+  type KindName,
+  kindNames,
+  nested,
+  secretOf,
+  verificationName,
+} from "./kinds.ts";
 import { acceptedRevisionOf, newLeader } from "./model.ts";
 import { passOver } from "./pass.ts";
 import type { KindInput, Namespaces, StoredKind, Write } from "./seam.ts";
@@ -22,6 +32,7 @@ export class Term implements Watcher {
   readonly #seen = new Map<Member, readonly Live[]>();
   /** Their next passes wake a step, even if they write nothing. */
   readonly #awaited = new Set<Member>();
+  readonly #requests = new Map<Member, string | undefined>();
   readonly #dueMs = new Map<Member | "step", number>();
   /** One watch delivers all definitions, in the order of their changes. */
   #deliveredMs = 0;
@@ -87,7 +98,8 @@ export class Term implements Watcher {
   #pass(member: Member): void {
     const [fleet, stored, { tree }] = [this.#fleet, this.#assigned.get(member.kind), member];
     if (stored === undefined || fleet.trees.get(tree.key) !== tree) return;
-    const delayMs = passOver(member, { fleet, stored, leader: this.#leader, podsMs: this.#delayOf("pods") });
+    const jobMs = this.#requests.get(member) === undefined ? 0 : this.#delayOf("job");
+    const delayMs = passOver(member, { fleet, stored, leader: this.#leader, podsMs: this.#delayOf("pods"), jobMs });
     this.#seen.set(
       member,
       [...tree.members.values()].map(({ object }) => object),
@@ -99,12 +111,22 @@ export class Term implements Watcher {
   async #step(): Promise<void> {
     const inputs = kindNames.flatMap((kind) => this.#cache.get(kind) ?? []).map((each) => this.#inputOf(each));
     const { writes, delayMs } = await this.#leader.step(inputs, this.#namespaces, this.#fleet.clock.nowMs);
+    this.#handOutRequests();
     [this.#isWriting, this.#isWoken] = [true, false];
     this.#store(writes, inputs, () => {
       this.#isWriting = false;
       if (this.#isWoken) this.#wake();
       if (delayMs !== undefined) this.#wake(Math.min(Math.max(delayMs, 1), 60_000));
     });
+  }
+
+  #handOutRequests(): void {
+    for (const { key, members } of this.#fleet.trees.values())
+      for (const member of members.values()) {
+        const request = JSON.stringify(this.#leader.requestFor(key, { name: definitionNameOf(member.kind) }));
+        if (request !== this.#requests.get(member)) this.#queuePass(member, this.#delayOf("pass"));
+        this.#requests.set(member, request);
+      }
   }
 
   /** Writes one status after the other, up to the first conflict. */
@@ -192,11 +214,19 @@ function statusAfter({ rollout, completedRevisions, outcome }: Write, { definiti
 
 function check(fleet: Fleet, kind: KindName, config: Code, keys: readonly string[]): ReturnType<KindInput["check"]> {
   const [unaffected, failures] = [new Set<string>(), [] as { instance: string; message: string }[]];
+  const effects = new Map<string, Effects>();
   for (const key of keys) {
-    const present = fleet.trees.get(key)?.codes[kind];
+    const tree = fleet.trees.get(key);
+    const present = tree?.codes[kind];
     if (present?.flaw === "throws") continue;
     if (config.flaw === "throws") failures.push({ instance: key, message: "RenderFailed: it throws" });
-    else if (present && childrenOf(present) === childrenOf(config)) unaffected.add(key);
+    else if (tree && present) {
+      const changes = changesOf(present, config, tree).map((field) => `${kind} ${field}`);
+      const isChanged = present.verifier !== config.verifier;
+      const verifications = config.verifier === undefined ? [] : [{ name: verificationName, isChanged }];
+      if (changes.length === 0) unaffected.add(key);
+      effects.set(key, { changes, idle: [], changesStatus: false, verifications });
+    }
   }
-  return { unaffected, failures };
+  return { unaffected, effects, failures };
 }

@@ -15,6 +15,9 @@ export function tracerOf(fleet: Fleet): Watcher {
       if (before && stableOf(before) !== stableOf(after)) fleet.log(`  ${stableOf(after)} is stable`);
       if (showsStatus) fleet.log(`  ${kind} stores ${JSON.stringify(after.status?.rollout)}`);
     },
+    jobEnded({ tree, kind }, { when, outcome }) {
+      fleet.log(`    ${tree.key} verifies its ${kind} ${when} a move, and that ${outcome}`);
+    },
     instanceChanged({ tree, object }, before) {
       if (stateOf(before) !== stateOf(object)) fleet.log(`    ${tree.key} ${stateOf(object)}`);
     },

@@ -36,6 +36,22 @@ export const isBroken = ({ members, codes }: Tree) => [...members.keys()].some((
 export const revisionsOf = ({ members }: Tree) => kindNames.flatMap((kind) => runs(members.get(kind)?.object) ?? []);
 export const describeTree = (tree: Tree) => `${tree.key} (${revisionsOf(tree).join(" ")})`;
 
+export function verifiersOf({ members, codes }: Tree): Member[] {
+  return [...members.values()].filter(({ kind }) => codes[kind]?.verifier !== undefined);
+}
+
+/** Whether its verification passed before a move, and has failed ever since. */
+export function hasRegressed({ results }: Member): boolean {
+  const passed = results.findLastIndex(({ outcome }) => outcome === "passes");
+  return passed >= 0 && passed < results.length - 1 && results.slice(passed + 1).every(({ when }) => when === "after");
+}
+
+export function hasFailedAfterMove(tree: Tree): boolean {
+  return verifiersOf(tree).some(
+    ({ results }) => results.at(-1)?.when === "after" && results.at(-1)?.outcome !== "passes",
+  );
+}
+
 export function isLeftOut(tree: Tree, fleet: Fleet): boolean {
   return isPaused(rootOf(tree)) || fleet.definitionOf(tree.kind).spec.rollout.hold.includes(tree.namespace);
 }

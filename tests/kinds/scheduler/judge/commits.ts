@@ -1,5 +1,5 @@
 import type { Fleet, Tree } from "../fleet.ts";
-import { type Code, canShareTree, isMismatched, type KindName, revisionOf } from "../kinds.ts";
+import { type Code, canShareTree, isFaulty, isMismatched, type KindName, revisionOf } from "../kinds.ts";
 import { changedBy } from "../publisher.ts";
 import { describeTree, isLeftOut, isUnderWay, isWithdrawn, publishedCodes } from "../view.ts";
 import type { Fail, Judge } from "./rule.ts";
@@ -21,7 +21,7 @@ export function judgeCommits(fleet: Fleet, fail: Fail): Judge {
       const [codes, changed] = [{ ...publishedCodes(fleet), ...step.codes }, changedBy(step, fleet)];
       // reference/instances.md: "Publishing a withdrawn revision again does not bring it back"
       const followsUndo = [...fleet.definitions.values()].some(isWithdrawn);
-      isSpoiled ||= followsUndo || isMismatched(codes) || Object.values(codes).some(({ flaw }) => flaw !== undefined);
+      isSpoiled ||= followsUndo || isMismatched(codes) || Object.values(codes).some(isFaulty);
       const fresh = changed.filter((kind) => !fleet.codes.has(revisionOf(kind, codes[kind] as Code)));
       for (const kind of changed) commits.set(kind, fresh.includes(kind) ? fresh : []);
     },

@@ -1,10 +1,11 @@
 import type { Live } from "../../live.ts";
 import type { Fleet, Member, Tree } from "../fleet.ts";
-import { childrenOf, type KindName, nested } from "../kinds.ts";
+import { changesOf, type KindName, nested } from "../kinds.ts";
 import {
   awaitsWindow,
   conditionOf,
   gateOf,
+  hasRegressed,
   is,
   isBroken,
   isLeftOut,
@@ -12,6 +13,7 @@ import {
   rootOf,
   runs,
   stableOf,
+  verifiersOf,
   withdrawnOf,
 } from "../view.ts";
 import type { Fail, Judge } from "./rule.ts";
@@ -51,7 +53,7 @@ export function judgeGates(fleet: Fleet, fail: Fail): Judge {
     const isOverdue = !is("Ready", root) && (downMs >= 29_000 || is("Stalled", root)); // conditions have whole seconds
     for (const passage of passages.values()) {
       passage.broken.add(tree);
-      if (isOverdue) passage.overdue.add(tree);
+      if (isOverdue || [...tree.members.values()].some(hasRegressed)) passage.overdue.add(tree);
     }
   }
 
@@ -71,7 +73,7 @@ export function judgeGates(fleet: Fleet, fail: Fail): Judge {
     if (tree.namespace === "bank" && lacking.length > 0 && !passage.overdue.has(tree))
       fail("nobody moves without their approval", `${move} without the approval of ${lacking}`);
     if (mayHurry || passage.isResumed) return;
-    const isChanged = childrenOf(fleet.codeOf(revision)) !== childrenOf(fleet.codeOf(former));
+    const isChanged = changesOf(fleet.codeOf(former), fleet.codeOf(revision), tree).length > 0;
     if (tree.namespace === "lab" && isChanged && wasReady) passage.triedMs ??= fleet.clock.nowMs;
     const seconds = (fleet.clock.nowMs - (passage.triedMs ?? 0)) / 1000;
     // reference/stages.md: "An empty stage is passed over."
@@ -121,7 +123,8 @@ export function judgeGates(fleet: Fleet, fail: Fail): Judge {
       const root = member.kind === tree.kind ? before : rootOf(tree);
       noteOutage(tree, root);
       if (revision && former && revision !== former) judgeMove(member, revision, former, is("Ready", root));
-      if (isBroken(tree)) outages.add(tree);
+      // reference/verifications.md: "It stops, and the tree counts as"
+      if (isBroken(tree) || verifiersOf(tree).some(hasRegressed)) outages.add(tree);
       else if (is("Ready", rootOf(tree))) outages.delete(tree);
     },
   };

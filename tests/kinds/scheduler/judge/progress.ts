@@ -1,10 +1,11 @@
-import type { Fleet, Tree } from "../fleet.ts";
-import { type Code, type Codes, canShareTree, isMismatched, type KindName, revisionOf } from "../kinds.ts";
+import type { Fleet, Member, Tree } from "../fleet.ts";
+import { type Code, type Codes, canShareTree, isFaulty, isMismatched, type KindName, revisionOf } from "../kinds.ts";
 import { changedBy } from "../publisher.ts";
 import {
   awaitsWindow,
   describeTree,
   gateOf,
+  hasRegressed,
   is,
   isBroken,
   isLeftOut,
@@ -16,12 +17,13 @@ import {
   runs,
   says,
   stableOf,
+  verifiersOf,
   withdrawnOf,
 } from "../view.ts";
 import type { Fail, Judge } from "./rule.ts";
 
 const isBad = (kind: KindName, codes: Codes) =>
-  codes[kind]?.flaw !== undefined || ((kind === "Store" || kind === "Shop") && isMismatched(codes));
+  isFaulty(codes[kind]) || ((kind === "Store" || kind === "Shop") && isMismatched(codes));
 
 /** A good release is never stopped, and it arrives without any command, as does a fix. */
 export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
@@ -49,10 +51,35 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
     for (const each of tiedTo(kind)) for (const set of [spoiled, halted]) set.add(each);
   }
 
+  /** Whether verifications give a cause to stop good code, as a tenant's own failure or a defect in stable code can. */
+  function mayStop(): boolean {
+    const members = trees().flatMap(verifiersOf);
+    // reference/verifications.md: "One that passed before and fails afterwards stops the release."
+    if (members.some(hasRegressed)) return true;
+    const fails = ({ results }: Member) => (results.at(-1)?.outcome ?? "passes") !== "passes";
+    const canProve = (tree: Tree) =>
+      !isLeftOut(tree, fleet) && !awaitsWindow(tree, fleet) && !tree.trouble && !verifiersOf(tree).some(fails);
+    // reference/verifications.md: "One tree moves, and has to pass."
+    const failing = members.filter(fails);
+    return (
+      failing.length >= 5 || failing.some(({ tree }) => !trees().some((each) => canProve(each) && isPeer(each, tree)))
+    );
+  }
+
+  /** Whether two trees are in one stage, and get the same changes. */
+  const isPeer = (a: Tree, b: Tree) =>
+    a.kind === b.kind &&
+    a.members.size === b.members.size &&
+    a.hasOption === b.hasOption &&
+    (staged.length === 0 || a.namespace === b.namespace);
+
   /** Whether the definition names a wait for which the fleet gives a cause. */
   function mayWait(kind: KindName): boolean {
     const definition = fleet.definitionOf(kind);
     const gate = gateOf(definition);
+    // reference/verifications.md: "The run is repeated, and the tree waits as for a"
+    if (gate !== undefined && trees().some(({ trouble }) => trouble === "has no result")) return true;
+    if ((gate === "Proof" || is("Stalled", definition)) && mayStop()) return true;
     // reference/stages.md: "With `approval`, the stage begins only after `slipway kinds approve`."
     if (gate === "Approval") return staged.length > 0 && trees().some(({ namespace }) => namespace === "bank");
     // reference/stages.md: "The instances of that namespace join a wave only during the window."
@@ -63,6 +90,15 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
     return hasLostTree && (gate === "Wait" || is("Stalled", definition));
   }
 
+  /** Whether an abandoned revision of the kind has made a verification fail in a tree that nobody has edited. */
+  function failsThrough(kind: KindName, tree: Tree): boolean {
+    const isAbandoned = !fleet
+      .definitionOf(kind)
+      .status.completedRevisions.includes(runs(tree.members.get(kind)?.object));
+    const isEdited = rootOf(tree).metadata.generation !== 1;
+    return isAbandoned && !isEdited && isFaulty(tree.codes[kind]) && verifiersOf(tree).some(hasRegressed);
+  }
+
   function judgeArrival(kind: KindName): void {
     const [tied, codes] = [tiedTo(kind), publishedCodes(fleet)];
     // reference/instances.md: "After an undo, each halted kind waits for its own `kinds resume` or `kinds undo`"
@@ -71,7 +107,7 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
     if (wasPaused && tied.some((each) => gateOf(fleet.definitionOf(each)) === "Paused")) return;
     const active = fleet.membersOf(kind).flatMap(({ tree }) => (isLeftOut(tree, fleet) ? [] : tree));
     const behind = active.filter((tree) => lags(kind, tree));
-    const down = behind.filter((tree) => victims.has(tree));
+    const down = behind.filter((tree) => victims.has(tree) || failsThrough(kind, tree));
     const said = `${kind} says ${says(fleet.definitionOf(kind))}`;
     // reference/instances.md: "and is neither withdrawn, paused nor stopped"
     const isStoppedElsewhere = hasLostTree && [...victims].some((tree) => !lags(kind, tree));
@@ -111,7 +147,7 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
       if (before && stableOf(before) !== stableOf(definition))
         for (const { tree, object } of fleet.membersOf(kind))
           if (runs(object) === stableOf(definition)) victims.delete(tree);
-      if (!is("Stalled", definition) || isWithdrawn(definition) || hasLostTree) return;
+      if (!is("Stalled", definition) || isWithdrawn(definition) || hasLostTree || mayStop()) return;
       if (!tiedTo(kind).some((each) => spoiled.has(each)))
         fail("a good release is never stopped", `${kind} says ${says(definition)}`);
     },

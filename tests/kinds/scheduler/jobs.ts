@@ -1,0 +1,68 @@
+/** The instance's side of verifications: it runs the Jobs that the leader requests, and answers in its status. */
+import {
+  idOfSubject,
+  unanswered,
+  type Verification,
+  type VerificationRequest,
+  verificationsOf,
+  withResult,
+} from "../../../packages/kinds/src/record/verifications.ts";
+import type { Fleet, Job, Member } from "./fleet.ts";
+import { type Code, deadlineSeconds, defectOf, leakSeconds, verificationName as name } from "./kinds.ts";
+import { revisionsOf } from "./view.ts";
+
+interface Occasion {
+  readonly fleet: Fleet;
+  readonly code: Code;
+  readonly latest: Code;
+  readonly request: VerificationRequest | undefined;
+  readonly jobMs: number;
+}
+
+const repeatMs = 30_000;
+const idOf = ({ when, subject }: VerificationRequest) => `${when} ${idOfSubject(subject)}`;
+
+/** Returns what the status is to say, and the time of the next pass, or 0. */
+export function tendJob(member: Member, occasion: Occasion): { verifications: Verification[]; dueMs: number } {
+  const { fleet, code, request } = occasion;
+  const { nowMs } = fleet.clock;
+  let stored: Verification = { ...verificationsOf(member.object)[0], name, form: code.verifier?.toString() };
+  if (stored.form === undefined) stored = { ...stored, after: undefined };
+  if (!request?.names.includes(name)) stored = { ...stored, postponed: undefined };
+  if (member.job?.request !== (request && idOf(request))) member.job = undefined;
+
+  const { job } = member;
+  if (request !== undefined && job !== undefined && job.endMs <= nowMs) {
+    const failure = job.outcome === "passes" ? undefined : `it ${job.outcome}`;
+    stored =
+      job.outcome === "has no result"
+        ? { ...stored, postponed: { why: "its Job is gone", untilMs: nowMs + repeatMs } }
+        : withResult(stored, request.when, { ...request.subject, failure, endMs: nowMs });
+    fleet.endJob(member, job);
+  }
+  const untilMs = stored.postponed?.untilMs ?? 0;
+  if (request !== undefined && untilMs <= nowMs && unanswered(request, [stored]).length > 0)
+    member.job ??= startJob(member, request, occasion);
+  const isKept = stored.form ?? stored.before ?? stored.postponed;
+  return { verifications: isKept ? [stored] : [], dueMs: member.job?.endMs ?? untilMs };
+}
+
+function startJob(member: Member, request: VerificationRequest, occasion: Occasion): Job {
+  const [outcome, startMs] = [outcomeOf(member, occasion), occasion.fleet.clock.nowMs];
+  const endMs = startMs + (outcome === "hangs" ? deadlineSeconds * 1000 : occasion.jobMs);
+  return { request: idOf(request), when: request.when, revisions: revisionsOf(member.tree), outcome, startMs, endMs };
+}
+
+/** A verification notices the defects of its instance, and of those that it nests. */
+function outcomeOf(member: Member, { fleet, code, latest }: Occasion): Job["outcome"] {
+  const { tree, kind } = member;
+  if (tree.trouble !== undefined) return tree.trouble;
+  if (typeof (code.verifier ?? latest.verifier) !== "number") return "fails";
+  for (const each of kind === tree.kind ? tree.members.values() : [member]) {
+    const upMs = fleet.clock.nowMs - (each.pods?.readyAtMs ?? Infinity);
+    const defect = defectOf(tree.codes[each.kind], tree);
+    if (upMs < 0 || (defect === "leaks" && upMs >= leakSeconds * 1000)) return "fails";
+    if (defect !== undefined && defect !== "leaks") return defect;
+  }
+  return "passes";
+}
