@@ -53,18 +53,28 @@ async function release(id: string, change: Change, trial: Trial): Promise<Outcom
 describe.skipIf(namedContext)("bad releases", () => {
   const rows = numbered("bad", file ? readChanges(file) : badChanges);
   const harmed = new Map<string, number>();
+  /** Setting up the tenants costs more than a revert, so the next row takes them over. */
+  const used: Trial[] = [];
 
   test.concurrent.for(rows)("%s is measured", { timeout }, async ([id, change], { expect }) => {
-    await using trial = trialOf(id, change, 120);
-    await trial.setUp();
+    const isPlain = !(change.before ?? change.spec ?? change.isSlow);
+    let trial = isPlain ? used.shift() : undefined;
+    if (!(await trial?.revert()) || trial === undefined) {
+      await trial?.[Symbol.asyncDispose]();
+      trial = trialOf(id, change, 120);
+      await trial.setUp();
+    }
     const outcome = await release(id, change, trial);
+    if (isPlain) used.push(trial);
+    else await trial[Symbol.asyncDispose]();
     // A release that is still under way, or a change that does not compile, would flatter the score.
     expect(outcome.output).not.toMatch(/timed out: |SyntaxError|is not defined/);
     if (change.says && !lacksSettings) expect(outcome.output).toMatch(change.says);
     harmed.set(id, harmedIn(outcome));
   });
 
-  afterAll(() => {
+  afterAll(async () => {
+    for (const trial of used) await trial[Symbol.asyncDispose]();
     const misses = [...harmed].filter(([, count]) => count > 1).map(([id]) => id);
     process.stdout.write(`${harmed.size - misses.length} of ${harmed.size} bad releases harmed at most one tenant.\n`);
     if (!file && !lacksSettings) expect(misses.length, misses.join()).toBeLessThanOrEqual(2);

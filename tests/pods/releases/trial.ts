@@ -67,6 +67,15 @@ export class Trial {
     return { ...applied, tenants: await Promise.all(judges.map((judge) => judge())) };
   }
 
+  /** Publishes the first code again. Returns whether all tenants are served after that, so that they can try another change. */
+  async revert(): Promise<boolean> {
+    await this.#writeProject();
+    const isReverted = await this.#publish().then(() => true, (error) => !asRefusal(error));
+    if (!isReverted) return false;
+    const judges = await Promise.all(this.#sites.map((site) => this.#watch(site)));
+    return (await Promise.all(judges.map((judge) => judge()))).every(({ isHarmed }) => !isHarmed);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     const objects = this.#sites.flatMap(({ id, namespace }) => [`pod/${id}`, `namespace/${namespace}`]);
     await this.#options.cluster.run(["delete", "--ignore-not-found", "--wait=false", ...objects]);
@@ -78,8 +87,12 @@ export class Trial {
     for (const part of ["platform/kinds", "platform/environments", "charts/memcached"])
       cpSync(join(repository, "packages/cli/examples", part), join(this.#project, "..", part), { recursive: true });
     const kinds = join(this.#project, "kinds");
-    for (const unused of ["cloudnative-pg", "database-cluster", ...("cache" in spec ? [] : ["cache"])])
+    rmSync(join(kinds, "cloudnative-pg.ts"));
+    for (const unused of ["database-cluster", ...("cache" in spec ? [] : ["cache"])]) {
       rmSync(join(kinds, `${unused}.ts`));
+      // The controller would keep asking whether the cluster serves it.
+      this.#edit(["kinds/site.ts", `"${unused.replace("-", "")}s.platform.example",`, ""]);
+    }
     const times = `minReadySeconds: ${isSlow ? 30 : 3}, progressDeadlineSeconds: ${deadlineSeconds}`;
     for (const file of readdirSync(kinds, { recursive: true, encoding: "utf8" }).filter((name) =>
       name.endsWith(".ts"),
