@@ -67,10 +67,10 @@ describe.skipIf(helm === undefined)("the controller with a chart (needs helm)", 
     const verified = 'verify(new WebShop(chart, "shop", { values: { ...values, testExit: config.testExit ?? 0 } }));';
     const shops = await platform().publish(kind("verified", verified).replace(/\.ts$/, ""));
     await shops.ready();
-    expect(await shops.child(jobs, "shop-test-1")).toBeUndefined();
+    expect(await shops.child(jobs, "shop-shop-test-1")).toBeUndefined();
     const definition = await shops.republish({ config: { testExit: 1 } });
     await shops.reach(definition, "False RolloutStopped, stalled", "verify.shop passed before the move, and fails now");
-    expect(await shops.child(jobs, "shop-test-2")).toMatchObject({ status: { succeeded: 1 } });
+    expect(await shops.child(jobs, "shop-shop-test-2")).toMatchObject({ status: { succeeded: 1 } });
   });
 
   test("a new API reaches a chart only with a new revision", async () => {

@@ -26,7 +26,9 @@ function jobOf(construct: AnyConstruct): ApiObject {
 function testsOf(construct: AnyConstruct): readonly ApiObject[] | undefined {
   const release = currentRender("verify").charts.get(construct.node.path)?.();
   if (release === undefined) return undefined;
-  const tests = testsAmong(release.objects, release.releaseName);
+  // Two charts may have the same release, and the name of a Job has at most 63 characters.
+  const prefix = `${release.releaseName}-${nameOf(construct)}`.slice(0, 55).replace(/-$/, "");
+  const tests = testsAmong(release.objects, prefix);
   if (!tests.some(({ kind }) => kind === "Job"))
     throw new Error(
       `the chart "${construct.node.id}" has no tests with these values. Switch them on, or give verify a Job.`,

@@ -3,20 +3,33 @@ import type { JsonObject, KubernetesObject } from "@slipway/objects";
 
 const hookAnnotation = "helm.sh/hook";
 
-/** A Pod becomes a Job, so that the kind needs no right to make pods. Many tests have random names, so each Job gets a number instead. */
-export function testsAmong(objects: readonly JsonObject[], releaseName: string): readonly KubernetesObject[] {
-  let count = 0;
-  return (objects as readonly KubernetesObject[]).flatMap((object) => {
+/** An eviction says nothing about the release. */
+const podFailurePolicy = { rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget" }] }] };
+
+/** Many tests have random names, so their Jobs are named `PREFIX-test-1` and so on, in Helm's order, which is by name. */
+export function testsAmong(objects: readonly JsonObject[], prefix: string): readonly KubernetesObject[] {
+  const tests = (objects as readonly KubernetesObject[]).flatMap((object) => {
     const { [hookAnnotation]: events = "", ...annotations } = object.metadata.annotations ?? {};
-    if (!/(?:^|,)\s*test(?:-success)?\s*(?:,|$)/i.test(events)) return [];
-    if (object.kind !== "Pod" && object.kind !== "Job")
-      return { ...object, metadata: { ...object.metadata, annotations } };
-    const { namespace, labels } = object.metadata;
-    const metadata = { name: `${releaseName}-test-${++count}`, namespace, labels, annotations };
-    if (object.kind === "Job") return { ...object, metadata };
-    const spec = object.spec as JsonObject; // the server validates it
-    const retries = spec.restartPolicy === "OnFailure";
-    const template = { metadata: { labels, annotations }, spec: { ...spec, restartPolicy: "Never" } };
-    return { apiVersion: "batch/v1", kind: "Job", metadata, spec: { backoffLimit: retries ? 3 : 0, template } };
+    const isTest = /(?:^|,)\s*test(?:-success)?\s*(?:,|$)/i.test(events);
+    return isTest ? { ...object, metadata: { ...object.metadata, annotations } } : [];
   });
+  const runs = tests
+    .filter(({ kind }) => kind === "Pod" || kind === "Job")
+    .sort((a, b) => ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1));
+  const numberOf = (index: number): string => `${index + 1}`.padStart(`${runs.length}`.length, "0");
+  return [
+    ...tests.filter((each) => !runs.includes(each)),
+    ...runs.map((each, index) => asJob(each, `${prefix}-test-${numberOf(index)}`)),
+  ];
+}
+
+/** A Pod becomes a Job, so that the kind needs no right to make pods. */
+function asJob(test: KubernetesObject, name: string): KubernetesObject {
+  const { namespace, labels, annotations } = test.metadata;
+  const metadata = { name, namespace, labels, annotations };
+  if (test.kind === "Job") return { ...test, metadata };
+  const spec = test.spec as JsonObject; // the server validates it
+  const backoffLimit = spec.restartPolicy === "OnFailure" ? 3 : 0;
+  const template = { metadata: { labels, annotations }, spec: { ...spec, restartPolicy: "Never" } };
+  return { apiVersion: "batch/v1", kind: "Job", metadata, spec: { backoffLimit, podFailurePolicy, template } };
 }

@@ -53,7 +53,7 @@ export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): Rollou
       const message = {
         fix: `waiting to see whether ${keys} recovers, or needs this revision as a fix`,
         canary: `waiting for ${keys} to be ready before the revision is tried`,
-        proof: `waiting for ${keys} to ${step.trees[0]?.is === "failed" ? "be ready again" : `stay ready for ${release.settings.minReadySeconds} s`}`,
+        proof: `waiting for ${keys} to ${step.trees[0]?.is === "failed" || release.settings.minReadySeconds === 0 ? "be ready again" : `stay ready for ${release.settings.minReadySeconds} s`}`,
       }[step.as];
       return { reason: "Settling", message };
     }
