@@ -73,7 +73,11 @@ const inner = (value: string) => configMap('name + "-inner"', `"${value}"`);
 const valuesOf = async (name: string) => `${await valueIn(name)} ${await valueIn(`${name}-inner`)}`;
 
 test("a ready tree that the earlier code would stall stays whole, until a rollback", async () => {
-  await publish("shop", module("Store", { size: text, path: text }, inner("old")), nesting("Shop", "Store", "spec", '"old"'));
+  await publish(
+    "shop",
+    module("Store", { size: text, path: text }, inner("old")),
+    nesting("Shop", "Store", "spec", '"old"'),
+  );
   const [stuck] = await Promise.all([order("Shop", "stuck", { path: "/a" }), order("Shop", "free")]);
   await publish("shop", module("Store", { size: text }, inner("new")), nesting("Shop", "Store", "{}", '"new"'));
   const output = await run(1, "kinds", "undo", "Shop");

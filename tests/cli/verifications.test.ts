@@ -34,6 +34,8 @@ test("a failure stops apply with the Job's last lines, and an undo verifies agai
   expect(output).toMatch(/verify.request passed before the move, and fails now.*it answers 404/s);
   expect([await valueIn("a"), await valueIn("b")]).toEqual(["new", "old"]);
   expect(await run(1, "kinds", "run", "site/a", "verify")).toContain("it answers 404");
+  const bare = module("Front", configMap("name", '"new"'));
+  expect(await run(1, "plan", site, bare, "--set", "site", "--strict")).toContain("is removed although it fails");
   expect(await run(0, "kinds", "undo", "Front")).toContain("Front/default/a: verify.request succeeded");
 }, 120_000);
 

@@ -1,6 +1,7 @@
 /** A definition has to serve the code that still runs. `republish` stands for a sync, which no plan precedes. */
 import { type KindDefinition, kindsNamespace, previewKind, undoRollout } from "@slipway/kinds/controller";
 import { savedAnnotation } from "@slipway/kinds/definitions";
+import { findUndone } from "@slipway/kinds/operations";
 import type { JsonObject } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { kinds, type Live, type Platform, type PublishedKind, patience } from "./platform.ts";
@@ -67,6 +68,14 @@ export function servedCodeCases(open: () => Platform): void {
     await open().restart();
     await open().admin.delete(shopOf(app));
     await app.reach(app.ref, "True Ready");
+  });
+
+  test("an undo does not withdraw a completed revision in place of code that waits", async () => {
+    const app = await start("services");
+    await complete(app, { config: { uses: "services", release: 7 } });
+    await app.reach(await app.republish({ ...withoutServices, config: next }), notAllowed, "New code waits");
+    const access = { client: open().admin, signal: new AbortController().signal };
+    await expect(findUndone(app.ref.name, {}, access)).rejects.toThrow("its new code has reached no instance");
   });
 
   test("a revision that an earlier release has stored is served too", async () => {

@@ -17,7 +17,7 @@ export interface Code {
   readonly verifier?: string;
   /** Whether instances with `spec.note` get a variable with which they crash. */
   readonly breaksNoted?: boolean;
-  /** A Shop crashes unless it knows the protocol of its Stores. */
+  /** A Shop crashes unless it knows the protocol of its Stores. With -1, it loses its verification. */
   readonly protocol?: number;
   /** Whether a Shop nests one more Store than its spec asks for. */
   readonly addsStore?: boolean;
@@ -140,7 +140,7 @@ export const renderer: Renderer = {
     return {
       ...result,
       children: [
-        ...(verifier ? [verification] : []),
+        ...(verifier && !addresses.includes("-1") ? [verification] : []),
         ...(spec.hasAction ? [action] : []),
         ...stores,
         ...(kind === "Shop" ? [nested("Front", { name }, ...stores)] : []),

@@ -76,6 +76,13 @@ test("a second release that overtakes the first run is measured against the time
   expect(platform.says("Store")).toMatch(/^RolloutStopped/);
 });
 
+test("a verification that another member's change makes vanish has failed", async () => {
+  await using platform = await start();
+  expect(await after(platform, platform.publish({ Store: { release: 1, protocol: -1 } }))).toBe("100 000 000");
+  expect(platform.says("Store")).toContain("fails now: the render no longer has it");
+  expect(await after(platform, platform.publish({ Shop: 1 }))).toBe("101 101 101");
+});
+
 test("an undo ends a run, and a resumed release is measured anew", async () => {
   await using platform = await start();
   await platform.publish({ Store: { release: 1, flaw: "hangs" } });
@@ -143,6 +150,8 @@ test.for([1, 2])("run %i is repeated if its Job is deleted, and no second tree m
   await platform.time.during(
     platform.cluster.client.delete(refOf(platform.all("Job")[0] as Live), { propagationPolicy: "Background" }),
   );
+  await platform.time.pass(1_000);
+  expect(platform.says("Store")).toMatch(/^RollingOut/);
   expect(await after(platform, Promise.resolve())).toBe(count === 1 ? "000 100 000" : "100 000 000");
   expect(platform.says("Store")).toMatch(/^RolloutStopped: .*fails now/);
 });

@@ -70,7 +70,10 @@ export class Trial {
   /** Publishes the first code again. Returns whether all tenants are served after that, so that they can try another change. */
   async revert(): Promise<boolean> {
     await this.#writeProject();
-    const isReverted = await this.#publish().then(() => true, (error) => !asRefusal(error));
+    const isReverted = await this.#publish().then(
+      () => true,
+      (error) => !asRefusal(error),
+    );
     if (!isReverted) return false;
     const judges = await Promise.all(this.#sites.map((site) => this.#watch(site)));
     return (await Promise.all(judges.map((judge) => judge()))).every(({ isHarmed }) => !isHarmed);

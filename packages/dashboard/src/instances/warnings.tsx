@@ -1,7 +1,15 @@
 import type { KubernetesObject } from "@slipway/objects";
 import { storedFindingsOf } from "@slipway/objects/facts";
 
-const reasons = ["ConditionFailing", "PodTrouble", "OldTemplate", "ChildDiffers", "ClaimUnmounted", "UndoDeclined", "UndoWouldStall"];
+const reasons = [
+  "ConditionFailing",
+  "PodTrouble",
+  "OldTemplate",
+  "ChildDiffers",
+  "ClaimUnmounted",
+  "UndoDeclined",
+  "UndoWouldStall",
+];
 
 /** What is wrong with an instance, or has not happened, although it is ready. */
 export function Warnings({ object }: { object: KubernetesObject }) {

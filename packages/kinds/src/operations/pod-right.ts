@@ -3,7 +3,7 @@ import { type JsonObject, type KubeClient, type KubernetesObject, memberAt, obje
 import { gainedRights, hasStatusCode } from "@slipway/objects/facts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 
-const rule = { apiGroups: [""], resources: ["pods"], verbs: ["create"] };
+export const podRule: JsonObject = { apiGroups: [""], resources: ["pods"], verbs: ["create"] };
 
 const workloads =
   /^(?:(?:daemonsets|deployments|replicasets|statefulsets)\.apps|(?:cron)?jobs\.batch|replicationcontrollers)$/;
@@ -17,7 +17,7 @@ export function findRoleWithoutPodRight(
   const role = objects.find(
     (each) => each.kind === "ClusterRole" && textAt(each, "metadata", "name") === `slipway:kind:${metadata.name}`,
   );
-  return role && gainedRights([role], [{ rules: [rule] }]).length > 0 ? role : undefined;
+  return role && gainedRights([role], [{ rules: [podRule] }]).length > 0 ? role : undefined;
 }
 
 /** A kind's objects, with the right if it has workloads and the publisher may grant it. */
@@ -35,7 +35,7 @@ export async function withPodRight(
   const mayGrant =
     (await may({ verb: "create", resource: "pods" }, publisher)) ||
     ((await may({ ...onRole, verb: "escalate" }, publisher)) && (await may({ ...onRole, verb: "bind" }, publisher)));
-  const rules = [...objectsAt(role, "rules"), rule];
+  const rules = [...objectsAt(role, "rules"), podRule];
   return objects.map((each) => (each === role && mayGrant ? { ...each, rules } : each));
 }
 

@@ -1,12 +1,15 @@
 /** Undoing and resuming the rollout of a kind that a user has named, or its whole release. */
+
 import { type Compiled, isJsonObject, type KubeClient, type KubernetesObject, SlipwayError } from "@slipway/objects";
 import { remedy } from "@slipway/objects/facts";
 import { isLatestWithdrawn, statusOf, withdrawnOf } from "../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
+import { codeWaits } from "../definition/rights.ts";
 import { lastCompleted } from "../rollout-model/assignment.ts";
 import { rolloutInstanceOf } from "../rollout-model/instance.ts";
 import { linkedWith, nameOf } from "../rollout-model/links.ts";
+import { stateOf } from "../rollout-model/reported-state.ts";
 import { withdrawnAfterUndo } from "../rollout-model/return.ts";
 import { firstReleaseOf, latestStatusOf, resumableRollout } from "../rollout-model/rollout.ts";
 import { releaseOf } from "../scheduler/membership.ts";
@@ -65,6 +68,7 @@ export async function findUndone(
   const { definition, linked, release } = await findRelease(name, scope, client, signal);
   const undone = release.filter(hasEarlier);
   if (undone.length === 0) refuseUndo(definition);
+  assertAccepted(definition);
   if (scope.release)
     assertWhole(
       definition,
@@ -74,6 +78,14 @@ export async function findUndone(
     .filter((each) => !undone.includes(each) && !isLatestWithdrawn(each) && hasEarlier(each))
     .map(({ spec }) => spec.kind);
   return { undone, linked, spared };
+}
+
+/** Code that waits for a dropped right is no revision yet, so an undo would withdraw the completed one before it. */
+function assertAccepted(definition: KindDefinition): void {
+  const [{ reason, message }, revision] = [stateOf(definition), revisionNameOf(definition)];
+  if (reason !== "NotAllowed" || !message.endsWith(codeWaits) || lastCompleted(definition) !== revision) return;
+  const fact = `its new code has reached no instance, so an undo would withdraw the completed revision ${revision}`;
+  throw new SlipwayError(`KindDefinition/${nameOf(definition)}: ${fact}. ${message}`, { code: "USAGE" });
 }
 
 function hasEarlier(definition: KindDefinition): boolean {

@@ -39,8 +39,8 @@ export type Verification = {
   readonly form?: string | undefined;
   readonly before?: Result | undefined;
   readonly after?: Result | undefined;
-  /** Why the last run has had no result, and when it is repeated. */
-  readonly postponed?: { readonly why: string; readonly untilMs: number } | undefined;
+  /** Why the last run has had no result, when it is repeated, and whether the cause has passed already. */
+  readonly postponed?: { readonly why: string; readonly untilMs: number; readonly isBrief?: boolean } | undefined;
 };
 
 export function verificationsOf(instance: KubernetesObject): readonly Verification[] {

@@ -149,6 +149,6 @@ function isReadyIn(instance: KubernetesObject, status: JsonObject): boolean {
   return conditionOf({ ...instance, status }, "Ready")?.status === "True";
 }
 
-function authorsFieldsOf({ revisionChange: _, ...status }: JsonObject): JsonObject {
+export function authorsFieldsOf({ revisionChange: _, ...status }: JsonObject): JsonObject {
   return Object.fromEntries(Object.entries(status).filter(([name]) => !Object.hasOwn(controllerStatusFields, name)));
 }

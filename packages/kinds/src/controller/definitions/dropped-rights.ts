@@ -5,7 +5,7 @@ import { declaredOf } from "../../definition/declared.ts";
 import { type DefinitionStatus, statusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { reconciling, stalled } from "../../definition/outcome.ts";
-import { droppedRights } from "../../definition/rights.ts";
+import { codeWaits, droppedRights } from "../../definition/rights.ts";
 import { nameOf, nests } from "../../rollout-model/links.ts";
 import type { RunningKind } from "../instances/cache/running-kind.ts";
 import { loadRevisions, storedRevisions } from "../rollouts/revisions.ts";
@@ -55,7 +55,7 @@ export async function findDroppedRights(
   const names = [...revisions.keys()];
   const later = names.includes(revision) ? names.slice(names.indexOf(revision) + 1) : [];
   if (refused.some((each) => !later.includes(each.revision)))
-    return { needs, blocker: stalled("NotAllowed", `${describe(needs)} New code waits until then.`) };
+    return { needs, blocker: stalled("NotAllowed", `${describe(needs)} ${codeWaits}`) };
   if (unchecked.length === 0 || revision === latest) return { needs };
   const fact = `checking whether a dropped entry of \`creates\` or \`reads\` is still needed: ${unchecked.toSorted()[0]}`;
   return { needs, blocker: reconciling("Waiting", fact) };

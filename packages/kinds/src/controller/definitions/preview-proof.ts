@@ -8,6 +8,7 @@ import type { Scheduled } from "../../scheduler/schedule.ts";
 import type { Behind } from "../../scheduler/standing.ts";
 import type { Member } from "../../scheduler/trees.ts";
 import { verifiersWith } from "../../scheduler/trial.ts";
+import { hasRegressed, verifiersOf } from "../../scheduler/verifiers.ts";
 import type { InstancePreview } from "../rollouts/preview.ts";
 
 type FindPreview = (member: Member) => InstancePreview | undefined;
@@ -22,7 +23,9 @@ export function describeProof({ standings }: Scheduled, findPreview: FindPreview
   return [
     ...describeVerifications(behind, changed),
     ...findUntried(behind),
-    ...foldTexts([...unrun, ...skipped]).map(({ text, items }) => `${text} (${count(items)})`),
+    ...foldTexts([...behind.flatMap(findRemoved), ...behind.flatMap(findNewStatuses), ...unrun, ...skipped]).map(
+      ({ text, items }) => `${text} (${count(items)})`,
+    ),
   ];
 }
 
@@ -68,6 +71,21 @@ function findUntried(behind: readonly Behind[]): readonly string[] {
       ? [`Some changes are not tried, because only instances that are not ready get them: ${keys}`]
       : []),
   ];
+}
+
+function findRemoved({ tree, target }: Behind): readonly Line[] {
+  const kept = verifiersWith(tree, target.lagging).map(({ id }) => id);
+  return verifiersOf(tree)
+    .filter((each) => hasRegressed(each) && !kept.includes(each.id))
+    .map(({ member, name }) => about(member, `${name} is removed although it fails, so that fault can reach everybody`))
+    .map((line) => ({ ...line, text: `Warning: ${line.text}` }));
+}
+
+/** A preview renders a parent with the present statuses of its children. */
+function findNewStatuses({ target }: Behind): readonly Line[] {
+  return target.lagging
+    .filter(({ kind, instance, ancestors }) => ancestors.length > 0 && kind.effects?.get(instance.key)?.changesStatus)
+    .map((member) => about(member, "its status changes, and this plan does not show what its parent makes of that"));
 }
 
 /** A `post-upgrade` hook runs only if its own instance is upgraded, and so is no test of a change beside it. */

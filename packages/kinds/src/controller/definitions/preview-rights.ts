@@ -1,4 +1,5 @@
 /** What a plan says about the entries of `creates`, `reads` and `rules` that a definition drops. */
+
 import { type KubeClient, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { gainedRights } from "@slipway/objects/facts";
@@ -7,6 +8,7 @@ import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { formatKey, listSome } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { droppedRights, rightsOf } from "../../definition/rights.ts";
+import { podRule } from "../../operations/pod-right.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { nameOf } from "../../rollout-model/links.ts";
 import type { KindState } from "../instances/cache/running-kind.ts";
@@ -81,7 +83,8 @@ export async function warnOfDroppedRules(
   );
   if (role === undefined) return [];
   const live = await client.get(refOf(role), { signal }).catch(ifForbidden(() => undefined));
-  return gainedRights([role], [{ rules: authorsRulesIn(live, definition.spec) }]).map(
+  // The right to dry-run pods comes and goes with the workloads, and no code needs it.
+  return gainedRights([role, { rules: [podRule] }], [{ rules: authorsRulesIn(live, definition.spec) }]).map(
     (right) =>
       `\`rules\` no longer lets it ${right}, which reaches all instances at once. If earlier code needs that right, drop it in a later release.`,
   );

@@ -1,9 +1,11 @@
 /** Names the changes of one instance so that the same change has the same name in all. */
+
 import type { Change, Target } from "@slipway/deploy";
-import { jsonEquals, type KubernetesObject, memberAt, numberAt } from "@slipway/objects";
+import { jsonEquals, type KubernetesObject, numberAt, objectAt } from "@slipway/objects";
 import { rollsOut } from "@slipway/objects/facts";
 import { hashOf } from "../../definition/hash.ts";
 import { verificationsOf } from "../../record/verifications.ts";
+import { authorsFieldsOf } from "../../rollout-model/blame.ts";
 import type { Effects } from "../../scheduler/kind.ts";
 import type { PassContext } from "../instances/context.ts";
 import { formsOfVerifications } from "../instances/hooks/declare-hooks.ts";
@@ -53,9 +55,7 @@ export function findEffects(
       ...idle.flatMap((field) => namesOf(field).map((change) => ({ change, workload: objectOf(field) }))),
       ...nested.flatMap((each) => each.idle),
     ],
-    changesStatus: Object.entries(rendered.status).some(
-      ([name, value]) => !jsonEquals(value, memberAt(instance, "status", name)),
-    ),
+    changesStatus: listsAll(rendered) && !jsonEquals(rendered.status, authorsFieldsOf(objectAt(instance, "status"))),
     verifications: listsAll(rendered) ? verifications : undefined,
   };
 }

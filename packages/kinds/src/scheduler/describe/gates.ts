@@ -44,9 +44,17 @@ export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): Rollou
     case "gates":
       return gateOfTrees(step.trees, release.kinds, scheduled, isBusy);
     case "postponed": {
-      const awaited = step.trials.flatMap((each) => thoseThat("postponed", each)).map(describePostponed);
+      const verifiers = step.trials.flatMap((each) => thoseThat("postponed", each));
+      const [awaited, isBrief] = [
+        verifiers.map(describePostponed),
+        verifiers.some(({ postponed }) => postponed?.isBrief),
+      ];
       const advice = adviseHaste(release.kinds.at(-1) ?? kind, scheduled);
-      return { reason: "Action", message: `the release waits for ${listSome(awaited, "; ", 1)}. ${advice}` };
+      return {
+        reason: "Action",
+        message: `the release waits for ${listSome(awaited, "; ", 1)}. The run is repeated. ${advice}`,
+        isBrief,
+      };
     }
     case "settling": {
       const keys = listKeys(step.trees.flatMap(({ members }) => members.slice(0, 1)));
@@ -130,7 +138,8 @@ function gateOfTrees(
     case "verification":
       return {
         reason: "Action",
-        message: `${subject} ${describePostponed(gate.verifier)}. ${adviseHaste(lead, scheduled)}`,
+        message: `${subject} ${describePostponed(gate.verifier)}. The run is repeated. ${adviseHaste(lead, scheduled)}`,
+        isBrief: gate.verifier.postponed?.isBrief,
       };
     case "window": {
       const windows = namespaces.flatMap((each) => describeWindow(each, lead.calendar) ?? []);

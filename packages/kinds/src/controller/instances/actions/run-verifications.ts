@@ -1,6 +1,6 @@
 /** Runs the verifications that a release asks of an instance, as actions, and keeps their results. */
 
-import { conditionOf, formatReference, textAt } from "@slipway/objects";
+import { conditionOf, formatReference, objectAt, textAt } from "@slipway/objects";
 import { hasEnded, isVerification } from "@slipway/objects/facts";
 import { hashOf } from "../../../definition/hash.ts";
 import { isOfRelease, releasePrefix } from "../../../record/action-record.ts";
@@ -18,7 +18,7 @@ import { formsOfVerifications } from "../hooks/declare-hooks.ts";
 import { childrenNamedBy } from "../hooks/hook-needs.ts";
 import { listsAll } from "../render/extent.ts";
 import { prepareIfValid } from "../targets.ts";
-import type { Wait } from "../timing.ts";
+import { diagnosisMs, type Wait } from "../timing.ts";
 import type { ActionRunner } from "./action-runner.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
 
@@ -49,7 +49,10 @@ export class Verifications {
         if (failure === undefined && stored.after?.failure !== undefined)
           all.set(name, { ...stored, after: undefined });
       } else if (repeatInMs !== undefined)
-        all.set(name, { ...stored, postponed: { why: failure ?? "", untilMs: nowMs + repeatInMs } });
+        all.set(name, {
+          ...stored,
+          postponed: { why: failure ?? "", untilMs: nowMs + repeatInMs, isBrief: repeatInMs <= diagnosisMs },
+        });
       else all.set(name, withResult(stored, request.when, { ...request.subject, failure, endMs: nowMs }));
     }
     const isWithdrawn = (name: string): boolean => verifying !== undefined && !verifying.request?.names.includes(name);
@@ -99,7 +102,8 @@ export class Verifications {
     if (next === undefined || "state" in next) return next?.message ?? "its revision is not stored";
     const { targets, order, invalid } = prepareIfValid(next);
     const steps = invalid === undefined ? stepsOfAction(name, next) : [];
-    if (steps.length === 0) return invalid ?? "its objects are no longer rendered";
+    if (steps.length === 0)
+      return invalid ?? "the render no longer has it. If that is meant, publish its kind without it";
     const needs = steps.flatMap(({ target }) => [...childrenNamedBy(target, targets, order)]);
     const missing = targets.find(({ key }) => needs.includes(key) && !recorded.has(key));
     return missing ? `it needs ${formatReference(missing.ref)}, which comes with the new revision` : steps;
@@ -116,10 +120,17 @@ export class Verifications {
 }
 
 /** The stored verifications, with the forms that the render has. */
-export function withForms({ rendered, parent }: PassContext): readonly Verification[] {
+export function withForms({ rendered, parent, revision }: PassContext): readonly Verification[] {
   const stored = verificationsOf(parent.object);
   if (!listsAll(rendered)) return stored;
-  const forms = formsOfVerifications(rendered.actionMarks);
+  const forms = new Map(formsOfVerifications(rendered.actionMarks));
+  // A fault elsewhere in the tree can make a verification vanish. Only an edit, or a revision that was known to lack it, removes one that has passed.
+  const last = objectAt(parent.object, "status", "reconciled");
+  for (const { name, form, before } of last.generation === parent.object.metadata.generation ? stored : []) {
+    const isExpected = last.revision === revision.name || before?.target?.includes(revision.name);
+    if (isExpected && form !== undefined && before !== undefined && before.failure === undefined && !forms.has(name))
+      forms.set(name, form);
+  }
   const others = stored.filter(({ name, before, postponed }) => !forms.has(name) && (before ?? postponed));
   return [
     ...Array.from(forms, ([name, form]) => ({ ...stored.find((each) => each.name === name), name, form })),
