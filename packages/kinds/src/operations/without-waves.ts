@@ -44,7 +44,7 @@ const anyName = { type: "string" };
 function compareSpecs(from: KindSpec, to: KindSpec): readonly string[] {
   const losses: Readonly<Record<string, string>> = {
     protectedBy: `${from.protectedBy} no longer protects any instance from deletion`,
-    scale: "kubectl scale and autoscalers no longer work",
+    scale: "the subresource scale and autoscalers no longer work",
   };
   return [
     ...describeSchemaChanges("spec", from.schema.spec, to.schema.spec),
