@@ -381,7 +381,7 @@ test("doctor notices the role and the CRD of release a745aaa0, and one command u
   await makeAvailable(controller);
   await setLease(earlierHolder);
   expect((await slipway("doctor")).text).toMatch(
-    /^warning: Lease.* is Slipway 0\.1\.0, .*\n.*\nwarning: CustomResourceDefinition\S+: .* lacks the fields of format 5\n.*--kinds --image IMAGE\nwarning: ClusterRole\S+: .* lacks the rights to list persistentvolumeclaims,/,
+    /^warning: Lease.* is Slipway 0\.1\.0, .*\n.*\nwarning: CustomResourceDefinition\S+: .* lacks the fields of format 6\n.*--kinds --image IMAGE\nwarning: ClusterRole\S+: .* lacks the rights to list persistentvolumeclaims,/,
   );
   const upgrade = await slipway("install --kinds --image example.com/slipway:2 --yes --no-wait");
   expect(upgrade).toEqual({

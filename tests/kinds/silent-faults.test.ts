@@ -38,7 +38,7 @@ async function failRun(kind: PublishedKind, name: string) {
 }
 
 test("an Ingress stays, and the rollout waits, until a Gateway has accepted the route", async () => {
-  const kind = await platform().publish("routed");
+  const kind = await platform().publish("gatewayed");
   for (const name of ["a", "b"]) await kind.ready({}, name);
   await kind.republish({ config: { ways: ["route"] } });
   await kind.reach(
@@ -59,7 +59,7 @@ test.each([
   [[["other"], ["route"]], routes, "shop-other"],
   [[["ingress"], ["ingress", "route"], ["route"]], ingresses, "shop-ingress"],
 ])("the edits %j drop nothing before the route is accepted", async (edits, type, name) => {
-  const kind = await platform().publish("routed");
+  const kind = await platform().publish("gatewayed");
   for (const ways of edits.slice(0, -1)) await kind.ready({ ways });
   await kind.reach(await kind.order({ ways: edits.at(-1) }), "False Waiting", `${name} stays`);
   expect(await kind.names(type)).toContain(name);
@@ -68,7 +68,7 @@ test.each([
 });
 
 test("a silent route holds nothing up if it is not new, or has a rule of the author", async () => {
-  const kind = await platform().publish("routed");
+  const kind = await platform().publish("gatewayed");
   await kind.ready({ ways: ["ingress", "route"] }, "a");
   await kind.ready({ ways: ["route"] }, "a");
   await kind.ready({}, "b");
@@ -77,7 +77,7 @@ test("a silent route holds nothing up if it is not new, or has a rule of the aut
 });
 
 test("a failed run stops the rollout, shows in doctor and the metrics, and holds up no fix", async () => {
-  const kind = await platform().publish("routed");
+  const kind = await platform().publish("gatewayed");
   for (const name of ["a", "b"]) await kind.ready({}, name);
   const dumpOf = async (name: string) => JSON.stringify((await kind.child(cronJobs, `${name}-dump`))?.spec);
   await kind.republish({ config: { image: "dump:2" }, rollout: { minReadySeconds: 300 } });

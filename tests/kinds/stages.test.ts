@@ -110,6 +110,7 @@ test("a window holds a whole tree until it is overridden", async () => {
 
 test("an undo waits for no window, and cannot be approved", async () => {
   cluster.clock.advance(2 * 86_400_000);
+  using _ = cluster.clock.run(); // a tree waits a moment for the undo of the release's other kinds
   await run("kinds undo Stack");
   expect(await releases()).toBe("221 221 221");
   expect(await run("kinds approve Stack", 2)).toContain("was withdrawn");

@@ -108,7 +108,7 @@ export function judgeProofs(fleet: Fleet, fail: Fail): Judge {
     const event = `${tree.key} gets ${trial.revision}`;
     const others = trial.moves.filter((each) => !trial.disturbed.has(each.tree));
     const sinceOf = ({ results }: Member) => results.filter(({ endMs }) => endMs >= trial.sinceMs);
-    // reference/verifications.md: "One that the release removes does not run."
+    // reference/verifications.md: "One that its kind's new code removes does not run"
     for (const member of verifiersOf(tree).filter((each) => publishedCodes(fleet)[each.kind]?.verifier !== undefined)) {
       if (isFirst && sinceOf(member).length === 0)
         fail("verifications run when they are due", `${event} before its ${member.kind} has a result`);
