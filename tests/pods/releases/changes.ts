@@ -40,24 +40,45 @@ const afterMigration = (statement: string): Edit => [
 ];
 
 export const badChanges: readonly Change[] = [
-  { title: "Web pods demand TLS from a database that has none", says: "passed before the move, and fails now", edits: [webVariable("PGSSLMODE", '"require"')] },
   {
-    title: "Web pods get too little memory to start", says: "StartError",
+    title: "Web pods demand TLS from a database that has none",
+    says: "passed before the move, and fails now",
+    edits: [webVariable("PGSSLMODE", '"require"')],
+  },
+  {
+    title: "Web pods get too little memory to start",
+    says: "StartError",
     edits: [inWebContainer('resources: { limits: { memory: "64Ki" } }')],
   },
-  { title: "A new sidecar exits after a minute", says: "did not recover", edits: [sidecar("sleep 60; exit 1")], isSlow: true },
   {
-    title: "The Service leads to a port where nothing listens", says: "passed before the move, and fails now",
+    title: "A new sidecar exits after a minute",
+    says: "did not recover",
+    edits: [sidecar("sleep 60; exit 1")],
+    isSlow: true,
+  },
+  {
+    title: "The Service leads to a port where nothing listens",
+    says: "passed before the move, and fails now",
     edits: [[webApp, "targetPort: port", "targetPort: 8081"]],
   },
-  { title: "The Ingress matches only the front page", says: "passed before the move, and fails now", edits: [[webApp, '"Prefix"', '"Exact"']] },
   {
-    title: "The Ingress gets a class that the cluster lacks", says: "passed before the move, and fails now",
+    title: "The Ingress matches only the front page",
+    says: "passed before the move, and fails now",
+    edits: [[webApp, '"Prefix"', '"Exact"']],
+  },
+  {
+    title: "The Ingress gets a class that the cluster lacks",
+    says: "passed before the move, and fails now",
     edits: [[config, "# ingressClassName: traefik", "ingressClassName: nginx"]],
   },
-  { title: "Production is given the config of staging", says: "contradicts --env", flags: ["--config=environments/staging.yaml"] },
   {
-    title: "The default of the field port becomes 80", says: "default of spec.port",
+    title: "Production is given the config of staging",
+    says: "contradicts --env",
+    flags: ["--config=environments/staging.yaml"],
+  },
+  {
+    title: "The default of the field port becomes 80",
+    says: "default of spec.port",
     edits: [["kinds/specs/web-app.ts", "default(8080)", "default(80)"]],
   },
   {
@@ -71,21 +92,29 @@ export const badChanges: readonly Change[] = [
     isSlow: true,
   },
   {
-    title: "A new step of every migration hides the tables", says: "passed before the move, and fails now",
+    title: "A new step of every migration hides the tables",
+    says: "passed before the move, and fails now",
     edits: [afterMigration("alter database app set search_path = platform")],
   },
   {
-    title: "The database's address gets another key in its Secret", says: "passed before the move, and fails now",
+    title: "The database's address gets another key in its Secret",
+    says: "passed before the move, and fails now",
     edits: [[database, "DATABASE_URL:", "POSTGRES_URL:"]],
   },
-  { title: "WebApp may no longer create Services", says: "must stay in `creates`", edits: [[webApp, '    "services",\n', ""]] },
   {
-    title: "Sites with several pods ask for nodes that do not exist", says: "Unschedulable",
+    title: "WebApp may no longer create Services",
+    says: "must stay in `creates`",
+    edits: [[webApp, '    "services",\n', ""]],
+  },
+  {
+    title: "Sites with several pods ask for nodes that do not exist",
+    says: "Unschedulable",
     edits: [inWebPod('nodeSelector: replicas > 1 ? { pool: "large" } : undefined')],
   },
   { title: "The module of Database is deleted", says: "no kind declares", removes: database },
   {
-    title: "PostgreSQL is pointed at an empty folder of its disk", says: "PGDATA",
+    title: "PostgreSQL is pointed at an empty folder of its disk",
+    says: "PGDATA",
     edits: [[postgres, '"/data/postgres"', '"/data/17"']],
   },
 ];
