@@ -71,7 +71,7 @@ export function unanswered(request: VerificationRequest, all: readonly Verificat
   });
 }
 
-/** A run before a move voids the result after an earlier one, unless that is a pass which another release may still count on. */
+/** Another release may still count on the result after the last move, so a run before the next voids only an outdated one. */
 export function withResult(
   verification: Verification,
   when: VerificationRequest["when"],
@@ -79,6 +79,6 @@ export function withResult(
 ): Verification {
   const { name, form, before, after } = verification;
   if (when === "after") return { name, form, before, after: result };
-  const stands = after?.revisions === result.revisions && after.failure === undefined;
+  const stands = after?.revisions === result.revisions && (after.failure === undefined || result.failure !== undefined);
   return { name, form, before: result, after: stands ? after : undefined };
 }
