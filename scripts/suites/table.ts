@@ -380,7 +380,7 @@ const slow: readonly Row[] = [
       ...["bad", "harmless"].map(
         (sort): Row => ({
           name: `${sort}-releases`,
-          minutes: 35,
+          minutes: 15,
           files: pods("releases"),
           args: ["-t", `${sort} releases`],
           ...onPods,

@@ -1,6 +1,7 @@
 import { memberAt, objectsAt } from "@slipway/objects";
 import { expect, test } from "vitest";
 import {
+  bundleTitle,
   findOutdatedCrd,
   format2Features,
   format3Features,
@@ -53,7 +54,15 @@ test("a CRD without stages cannot hold format 4", () => {
 });
 
 test("a CRD that does not name format 5 cannot hold it", () => {
-  const crd = JSON.parse(JSON.stringify(kindDefinitionCrd, (_, value) => (value === formatTitle ? undefined : value)));
+  const crd = JSON.parse(
+    JSON.stringify(kindDefinitionCrd, (_, value) => ([formatTitle, bundleTitle].includes(value) ? undefined : value)),
+  );
   expect(findOutdatedCrd(5, crd)).toContain("supports only format 4");
   expect(findOutdatedCrd(5, kindDefinitionCrd)).toBeUndefined();
+});
+
+test("a CRD that names only format 5 cannot hold format 6", () => {
+  const crd = JSON.parse(JSON.stringify(kindDefinitionCrd, (_, value) => (value === bundleTitle ? undefined : value)));
+  expect(findOutdatedCrd(6, crd)).toContain("supports only format 5");
+  expect(findOutdatedCrd(6, kindDefinitionCrd)).toBeUndefined();
 });

@@ -50,8 +50,9 @@ const format5Features: readonly Feature[] = [{ call: "secret with options" }];
 
 const format6Features: readonly Feature[] = [{ call: "verify" }];
 
-/** Formats 5 and 6 have no fields of their own, so the CRD shows them in the title of `spec.format`. */
-export const formatTitle: string = `Up to ${latestFormat}`;
+/** Formats 5 and 6 have no fields of their own, so the CRD shows them in titles. An upgrade only adds to a stored CRD. */
+export const formatTitle = "Up to 5";
+export const bundleTitle = "Up to 6";
 
 /** The oldest format that can hold a definition, so that older controllers run whatever they can. */
 export function formatFor(settings: JsonObject, calls: readonly string[]): number {
@@ -76,7 +77,8 @@ export function installedFormat(crd: JsonObject): number {
   const fields = memberAt(version, "schema", "openAPIV3Schema", "properties", "spec", "properties");
   const isMissing = (each: Feature): boolean =>
     "field" in each && memberAt(fields, ...each.field.replaceAll(".", ".properties.").split(".")) === undefined;
-  const [, titled = 4] = /^Up to (\d+)$/.exec(textAt(fields, "format", "title")) ?? [];
+  const [, titled = 4] =
+    /^Up to (\d+)$/.exec(textAt(fields, "bundle", "title") || textAt(fields, "format", "title")) ?? [];
   return format3Features.some(isMissing) ? 2 : format4Features.some(isMissing) ? 3 : Number(titled);
 }
 

@@ -1,5 +1,5 @@
 import type { JsonObject, KubernetesObject, ObjectRef } from "@slipway/objects";
-import { formatAnnotation, formatTitle } from "./format.ts";
+import { bundleTitle, formatAnnotation, formatTitle } from "./format.ts";
 import { kindDefinitionKind } from "./kind-definition.ts";
 import { maxWaitSeconds } from "./stage-problems.ts";
 import { conditionsSchema, readyColumns } from "./status-schema.ts";
@@ -73,7 +73,7 @@ const spec: JsonObject = {
     },
     catalog: open,
     credentials: texts,
-    bundle: described("The module: JavaScript, gzipped, in base64.", text),
+    bundle: described("The module: JavaScript, gzipped, in base64.", { ...text, title: bundleTitle }),
     sourceMap: text,
     config: { ...open, ...atomic },
     readiness: { type: "array", items: open },
