@@ -50,6 +50,7 @@ async function release(id: string, change: Change, trial: Trial): Promise<Outcom
   return outcome;
 }
 
+// These need the testbed's own Traefik and controller, so they do not run in a cluster that a context names.
 describe.skipIf(namedContext)("bad releases", () => {
   const rows = numbered("bad", file ? readChanges(file) : badChanges);
   const harmed = new Map<string, number>();
@@ -81,6 +82,7 @@ describe.skipIf(namedContext)("bad releases", () => {
   });
 });
 
+// These need the testbed too, and a file of changes asks only for its own score.
 describe.skipIf(namedContext || file)("harmless releases", () => {
   // Setting up the tenants costs more than a release, so several releases follow each other. Only the first may have a `spec`.
   const rows = numbered("harmless", harmlessChanges);

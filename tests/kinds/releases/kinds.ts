@@ -68,7 +68,7 @@ export const renderer: Renderer = {
       addsStore,
       verifier,
       breaksNoted,
-    } = config as unknown as Code & { kind: KindName };
+    } = config as unknown as Code & { kind: KindName }; // definitionOf has written it
     if (flaw === "throws") return { outcome: "failed", message: "no" };
     const child = (value: JsonObject, ...dependsOn: object[]) =>
       ({ value: createValue(value), instance: name, component: `${value.kind}`, transformer: "", dependsOn }) as never;

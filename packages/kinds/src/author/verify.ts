@@ -38,8 +38,8 @@ function testsOf(construct: AnyConstruct): readonly ApiObject[] | undefined {
     return new ApiObject(
       construct,
       `${metadata.name}-${rest.kind.toLowerCase()}-test`,
-      props as unknown as ApiObjectProps,
-    ); // helm's output is plain JSON
+      props as unknown as ApiObjectProps, // helm's output is plain JSON
+    );
   });
 }
 
