@@ -9,8 +9,9 @@ export { findUnmounted, type Mount, mountsOf, podSpecOf } from "./consequences/m
 export { describeConsequence, describeReplacement, listClaims, shortName, type Topic } from "./consequences/wording.ts";
 export { sha256 } from "./inventory/digest.ts";
 export { entryOf, jobSpecOf } from "./inventory/entry.ts";
-export { ignoreMark, isOwnersManager, otherParentOf } from "./inventory/owners.ts";
+export { ignoreMark, isOwnersManager, otherParentOf, type Syncer, syncerOf } from "./inventory/owners.ts";
 export { type RecordEntry, recordedUid } from "./inventory/record.ts";
+export { readDefinition } from "./live/definitions.ts";
 export { estimatingDryRuns } from "./live/estimating-client.ts";
 export { growClaims } from "./live/grow-claims.ts";
 export { mapBounded, workAlong } from "./live/timing.ts";

@@ -77,7 +77,10 @@ function provesNothing({ plan, kinds, isBlocked }: ClusterPlan): boolean {
   const isIdle = kinds?.section.subjects.every(
     ({ instances, total }) =>
       instances.length === total &&
-      instances.every(({ changes, hooks, waits, failure }) => changes.length === 0 && !hooks && !waits && !failure),
+      instances.every(
+        ({ changes, hooks, waits, failure, unrendered }) =>
+          changes.length === 0 && !hooks && !waits && !failure && !unrendered,
+      ),
   );
   return publishes && !isBlocked && isIdle === true;
 }
@@ -100,7 +103,7 @@ function linesOf(
     style.hasColors,
   );
   const head = [
-    ...fold(({ plan }) => [formatHeading(plan)]),
+    ...fold(({ plan, section }) => [formatHeading(plan, section)]),
     ...outcomes.flatMap(({ name, value, error = "" }) =>
       (value ? [formatDestination(value.destination)] : `There is no plan: ${error}`.split("\n")).map((text) => ({
         text,

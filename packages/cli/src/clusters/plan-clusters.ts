@@ -6,6 +6,7 @@ import type { EnvironmentList } from "../environment/flags.ts";
 import type { PlanFlags } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { makePlan, type PlanCommandFlags, privacyWarning, targetOf, toPlanOptions } from "../launch/make-plan.ts";
+import { makePreview } from "../launch/make-preview.ts";
 import { quiet } from "../launch/read-twice.ts";
 import { strictError } from "../launch/strict.ts";
 import { ClusterList, type Connected, type Outcome, valuesOf } from "./cluster-list.ts";
@@ -19,22 +20,23 @@ export interface PlannedCluster<Flags> extends ClusterPlan, Connected<Flags> {
   readonly input: readonly InputObject[];
 }
 
-/** Writes nothing. */
+/**
+ * Writes nothing.
+ *
+ * @param isForRun whether `apply` goes on with the plans
+ */
 export async function planEverywhere<Flags extends PlanFlags & Pick<PlanCommandFlags, "out" | "estimates">>(
   list: ClusterList<Flags>,
+  isForRun = true,
 ): Promise<readonly Outcome<PlannedCluster<Flags>>[]> {
   const outcomes = await list.each(async (member) => {
     const { flags, cluster, host } = member;
     const compiled = await list.read(member);
     const input =
       flags.out === undefined ? [] : compareReadings(compiled, await list.read({ ...member, host: quiet(host) }, 1));
-    const planned = await makePlan(
-      compiled,
-      cluster,
-      { ...toPlanOptions(flags), estimates: flags.estimates },
-      flags,
-      host,
-    );
+    const planned = isForRun
+      ? await makePlan(compiled, cluster, toPlanOptions(flags), flags, host)
+      : await makePreview(compiled, member.paths, cluster, flags, host);
     return { ...member, ...planned, compiled, input, destination: cluster.destination };
   });
   await refuseTwins(valuesOf(outcomes), list.host.interrupted);
@@ -52,7 +54,7 @@ export async function planClusters(
   isComplete: boolean,
 ): Promise<{ readonly isBlocked: boolean; readonly isEmpty: boolean }> {
   await using list = new ClusterList(paths, flags, host);
-  const outcomes = await planEverywhere(list);
+  const outcomes = await planEverywhere(list, false);
   const [plans, isBlocked] = [valuesOf(outcomes), refusedAmong(outcomes).length > 0];
   const refusal = isBlocked ? "" : strictError(plans, host);
   const isRefused = isBlocked || refusal !== "";

@@ -7,14 +7,8 @@ import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { withKindNames } from "../flags/kind-names.ts";
 import { addPlanFlags, openCluster, outputOption } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
-import {
-  makePlan,
-  type PlanCommandFlags,
-  privacyWarning,
-  readerOf,
-  targetOf,
-  toPlanOptions,
-} from "../launch/make-plan.ts";
+import { type PlanCommandFlags, privacyWarning, readerOf, targetOf } from "../launch/make-plan.ts";
+import { makePreview } from "../launch/make-preview.ts";
 import { readTwice } from "../launch/read-twice.ts";
 import { strictError, strictFlag, strictHost } from "../launch/strict.ts";
 import { formatError } from "../output/error.ts";
@@ -66,8 +60,7 @@ async function planOne(
   const read = readerOf(paths, flags, cluster);
   const { compiled, input } =
     flags.out === undefined ? { compiled: await read(host), input: [] } : await readTwice(read, host);
-  const options = { ...toPlanOptions(flags), estimates: flags.estimates };
-  const planned = await makePlan(compiled, cluster, options, flags, host);
+  const planned = await makePreview(compiled, paths, cluster, flags, host);
   const { plan: found, section } = planned;
   const refusal = planned.isBlocked ? "" : strictError([planned], host);
   const isBlocked = planned.isBlocked || refusal !== "";

@@ -103,6 +103,7 @@ function isChanging({ changes, hooks, waits }: InstancePreview): boolean {
 function formatCounts(moving: readonly InstancePreview[], total: number): string {
   const failing = moving.filter(({ failure }) => failure !== undefined);
   const changing = moving.filter(isChanging);
+  const unrendered = moving.filter((each) => each.unrendered !== undefined);
   const count = (isWanted: (change: ChildChange) => boolean): number =>
     changing.filter(({ changes }) => changes.some(isWanted)).length;
   const sums = [
@@ -115,7 +116,8 @@ function formatCounts(moving: readonly InstancePreview[], total: number): string
     [changing.filter(({ warnings }) => warnings !== undefined).length, "with warnings"],
     [failing.filter(({ failure }) => failure?.isNew).length, "would fail"],
     [failing.filter(({ failure }) => !failure?.isNew).length, "failing already"],
-    [moving.length - changing.length - failing.length, "unchanged"],
+    [unrendered.length, "not rendered"],
+    [moving.length - changing.length - failing.length - unrendered.length, "unchanged"],
     [total - moving.length, "not moving"],
   ] as const;
   return `${countInstances(total)}: ${sums.flatMap(([number, words]) => (number > 0 ? `${number} ${words}` : [])).join(", ")}`;

@@ -56,11 +56,16 @@ export interface KindChanges {
   follow(timeoutMs: number): Promise<JsonObject[]>;
 }
 
-/** Resolves to `undefined` if the input has no definition. It writes nothing. */
+/**
+ * Resolves to `undefined` if the input has no definition. It writes nothing.
+ *
+ * @param skipsUnreadable whether instances that the user lacks a right to render are counted, instead of failing
+ */
 export async function previewKinds(
   compiled: readonly Compiled[],
   client: KubeClient,
   host: CliHost,
+  skipsUnreadable = false,
 ): Promise<KindChanges | undefined> {
   const objects = compiled.map(({ value }) => value.toJSON()).filter(isJsonObject);
   // The engine reports a definition that is malformed.
@@ -98,7 +103,15 @@ export async function previewKinds(
       definition,
       withoutWaves: await describeSettings(definition, objects, lister, signal),
       gains: await readGains(definition.metadata.name ?? "", objects, client, signal),
-      preview: await previewKind(definition, client, renderer, { signal, onProgress, released, input, outer, lister }),
+      preview: await previewKind(definition, client, renderer, {
+        signal,
+        onProgress,
+        released,
+        input,
+        outer,
+        lister,
+        skipsUnreadable,
+      }),
     });
   }
   const { ordered, schedules, notes, proof = [] } = await previewRelease(previewed, lister, host.server.now(), signal);

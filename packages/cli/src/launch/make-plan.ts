@@ -2,7 +2,7 @@
 
 import { createPlan, isBlockedPlan, type Plan, type PlanOptions } from "@slipway/deploy";
 import { type InputOptions, readInput } from "@slipway/inputs";
-import { type Compiled, parseLabelSelector } from "@slipway/objects";
+import { type Compiled, type KubeClient, parseLabelSelector } from "@slipway/objects";
 import type { EnvironmentList } from "../environment/flags.ts";
 import { findPolicy } from "../flags/conflict-rules.ts";
 import { matchesAny } from "../flags/kind-names.ts";
@@ -38,6 +38,13 @@ export function readerOf(paths: readonly string[], flags: PlanFlags, cluster: Cl
   return (host) => readInput(paths, inputHostOf(host), { ...readingOf(flags, cluster), downloads });
 }
 
+/** What takes the place of the user's own apply in a plan that is only shown. */
+interface StandIn {
+  /** Previews the kinds, as far as the user may read. */
+  readonly client: KubeClient;
+  readonly createPlan: typeof createPlan;
+}
+
 /** Writes nothing. */
 export async function makePlan(
   compiled: readonly Compiled[],
@@ -45,9 +52,10 @@ export async function makePlan(
   options: Omit<PlanOptions, "set">,
   { recreate }: Pick<PlanFlags, "recreate">,
   host: CliHost,
+  standIn?: StandIn,
 ): Promise<Planned> {
-  const kinds = await previewKinds(compiled, client, host);
-  const plan = await createPlan(compiled, client, {
+  const kinds = await previewKinds(compiled, standIn?.client ?? client, host, standIn !== undefined);
+  const plan = await (standIn?.createPlan ?? createPlan)(compiled, client, {
     ...options,
     adoptsFrom: kinds?.adoptsFrom,
     set,

@@ -16,7 +16,9 @@ export function formatMarkdown(plan: Plan, options: FormatPlanOptions): string {
     .slice(1) // the heading
     .filter((text) => text !== sums)
     .map((text) => ({ text, shown: text, isImportant: summary.has(text) }));
-  return formatComment(`Plan for set \`${plan.set.name}\` in namespace \`${plan.set.namespace}\``, sums, lines);
+  const ofSet = `Plan for set \`${plan.set.name}\` in namespace \`${plan.set.namespace}\``;
+  // The name of a sync comes from the cluster, so it stays within the code block.
+  return formatComment(options.section?.heading === undefined ? ofSet : "Plan for a sync from Git", sums, lines);
 }
 
 interface CommentLine {
@@ -46,7 +48,14 @@ export function formatComment(heading: string, sums: string, lines: readonly Com
 }
 
 /** What a reviewer must not miss comes first: the cluster and the summary, what is blocked, what is lost, notes, and other objects. */
-const priorities = [/^Cluster: /, /^!/, /^[-±]/, /^ {2}(?:note|warning): /, /^\S/, /^/];
+const priorities = [
+  /^(?:Cluster: |Warning: |You may not |The server was not |Do not commit )/,
+  /^!/,
+  /^[-±]/,
+  /^ {2}(?:note|warning): /,
+  /^\S/,
+  /^/,
+];
 
 /** Returns the most important lines that fit into a comment, in their order. */
 function fit(lines: readonly CommentLine[]): string[] {

@@ -31,6 +31,8 @@ import { alignColumns, print } from "./print-plan.ts";
 
 /** What the kinds of the input add to a printed plan. */
 export interface PlanSection {
+  /** Replaces the name of the set, for a plan that involves none. */
+  readonly heading?: string | undefined;
   /** The lines that come before the plan's objects. */
   readonly summary: readonly string[];
   text(options: FormatPlanOptions): string;
@@ -67,7 +69,7 @@ export interface Row {
 export function formatPlan(plan: Plan, options: FormatPlanOptions): string {
   const summary = options.section?.summary ?? [];
   return [
-    formatHeading(plan),
+    formatHeading(plan, options.section),
     formatDestination(options.destination),
     ...(summary.length === 0 ? [] : ["", ...summary, ""]),
     ...plan.notes.map(formatNote),
@@ -77,8 +79,8 @@ export function formatPlan(plan: Plan, options: FormatPlanOptions): string {
   ].join("\n");
 }
 
-export function formatHeading({ set }: Plan): string {
-  return `Plan for set ${set.name} in namespace ${set.namespace}`;
+export function formatHeading({ set }: Plan, section?: PlanSection): string {
+  return section?.heading ?? `Plan for set ${set.name} in namespace ${set.namespace}`;
 }
 
 export function formatDestination({ server, context }: Destination): string {

@@ -181,12 +181,33 @@ function describeMark(live: KubernetesObject, mark: Mark): string {
 
 /** Flux or Argo CD, if one tracks the object, and what shows that: `the label kustomize.toolkit.fluxcd.io/name`. */
 export function trackerOf(live: KubernetesObject): { readonly name: string; readonly sign: string } | undefined {
-  const mark = [...marks, argoLabel].find(
-    (each) => (each.tool === "Flux" || each.tool === "Argo CD") && nameIn(live, each) !== undefined,
-  );
+  const mark = trackingMarkOf(live);
   if (mark === undefined) return undefined;
   const sign = mark.label === undefined ? `the annotation ${mark.annotation}` : `the label ${mark.label}`;
   return { name: describeMark(live, mark), sign };
+}
+
+/** A tool that applies an object from Git. */
+export interface Syncer {
+  /** With its Kustomization or Application: `Flux (flux-system/kinds)`, `Argo CD (platform)`. */
+  readonly name: string;
+  readonly manager: string;
+}
+
+/** Flux's kustomize-controller or Argo CD, if one applies the object. */
+export function syncerOf(live: KubernetesObject): Syncer | undefined {
+  const mark = trackingMarkOf(live);
+  if (mark === undefined || mark.managers.includes("helm-controller")) return undefined;
+  const [source] = (nameIn(live, mark) ?? "").split(":"); // a tracking id begins with its Application
+  if (mark.tool === "Argo CD") return { name: `Argo CD (${source})`, manager: "argocd-controller" };
+  const namespace = live.metadata.labels?.["kustomize.toolkit.fluxcd.io/namespace"];
+  return { name: `Flux (${[namespace, source].filter(Boolean).join("/")})`, manager: "kustomize-controller" };
+}
+
+function trackingMarkOf(live: KubernetesObject): Mark | undefined {
+  return [...marks, argoLabel].find(
+    (each) => (each.tool === "Flux" || each.tool === "Argo CD") && nameIn(live, each) !== undefined,
+  );
 }
 
 /** The label that installations of Argo CD usually choose instead of the default one. */

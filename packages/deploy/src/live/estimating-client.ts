@@ -1,13 +1,17 @@
-import type { KubeClient } from "@slipway/objects";
+import type { KubeClient, KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { appliedBy } from "@slipway/objects/facts";
 import { predict } from "../model/predict.ts";
 
-/** For somebody who may read an object, but not write it: an apply's dry run that `isRefused` accepts is merged here instead. */
+/**
+ * For somebody who may read an object, but not write it: an apply's dry run that `isRefused` accepts is merged here instead.
+ *
+ * @param judge turns the merged object into the answer
+ */
 export function estimatingDryRuns(
   client: KubeClient,
   isRefused: (error: unknown) => boolean,
-  onEstimate: () => void,
+  judge: (merged: KubernetesObject, live: KubernetesObject | undefined) => Promise<KubernetesObject>,
 ): KubeClient {
   return {
     ...client,
@@ -17,10 +21,8 @@ export function estimatingDryRuns(
       } catch (error) {
         if (options.dryRun !== true || !isRefused(error)) throw error;
         const live = await client.get(refOf(body), { signal: options.signal });
-        onEstimate();
-        return live === undefined
-          ? body
-          : predict(live, body, { replaced: [appliedBy(live, options.fieldManager) ?? []].flat() });
+        const merged = live && predict(live, body, { replaced: [appliedBy(live, options.fieldManager) ?? []].flat() });
+        return judge(merged ?? body, live);
       }
     },
   };

@@ -25,6 +25,7 @@ import { createTarget, describeProblem, type Target } from "../model/target.ts";
 import { noteStalePods } from "./change-annotations.ts";
 import { type Settled, settleTogether } from "./cross-object-checks.ts";
 import { type ExamineContext, examine } from "./examine.ts";
+import { examineSync, type Sync } from "./examine-sync.ts";
 import { findReleases, type HelmRelease } from "./helm-releases.ts";
 import { type HookPlan, planHooks } from "./hooks.ts";
 import { awaitKind, refuseUnknownKinds } from "./late-kinds.ts";
@@ -78,6 +79,18 @@ export async function createPlan(
   return maskPlan(await planRun(compiled, patient(client, { host, onWarning }), options));
 }
 
+/** As {@link createPlan}, but with what Flux or Argo CD would do to the objects that they apply. No run can carry it out. */
+export async function createSyncPlan(
+  compiled: readonly Compiled[],
+  client: KubeClient,
+  options: PlanOptions,
+  { syncers, client: syncClient }: Sync,
+): Promise<Plan> {
+  const { host = deployHost, onWarning } = options;
+  const sync = { syncers, client: patient(syncClient, { host, onWarning }) };
+  return maskPlan(await planRun(compiled, patient(client, { host, onWarning }), options, sync));
+}
+
 export function maskPlan({ set, stages, removals, releases, notes, hooks }: Plan): Plan {
   const shown = stages.map((stage) => ({ ...stage, items: stage.items.map(masked) }));
   return { set, stages: shown, removals: removals.map(masked), releases, notes, hooks: hooks?.map(masked) };
@@ -87,12 +100,15 @@ export async function planRun(
   compiled: readonly Compiled[],
   client: KubeClient,
   options: PlanOptions,
+  sync?: Sync,
 ): Promise<RunPlan> {
   const { set, signal, host = deployHost, concurrency = CONCURRENCY } = options;
   const { selects, onlyAdopts = false, prunes = true } = options;
   checkSet(set);
   const kinds = await client.kinds({ signal });
-  const stored = await readRecord(client, set, { signal });
+  // Where a sync applies everything, there is no set. A record that is left from earlier times says nothing about that.
+  const hasSet = sync === undefined || sync.syncers.size < compiled.length;
+  const stored = hasSet ? await readRecord(client, set, { signal }) : { record: new Map(), parent: undefined };
   const { targets: given, hooks, givenHooks, ...prepared } = await prepareInput(compiled, client, kinds, options);
   // An empty input is refused for being empty, unless that is allowed.
   if (options.isNameImplicit === true && (given.length > 0 || options.allowEmpty === true))
@@ -130,7 +146,7 @@ export async function planRun(
     host,
     isLive,
   });
-  const state = { present, stored, substitutions, touched: new Set<ObjectKey>() };
+  const state = { present, stored, substitutions, sync, touched: new Set<ObjectKey>() };
   const examined = await explainTypeErrors(await examineAll(targets, state, context, concurrency));
   await refuseRepeatedItems(examined);
   await refuseMissingNamespaces(examined, present, context);
@@ -254,6 +270,7 @@ interface State {
   readonly present: Survey;
   readonly stored: StoredRecord;
   readonly substitutions: ReadonlyMap<Target, readonly Substitution[]>;
+  readonly sync: Sync | undefined;
   /** Members that are no longer as `present` has them. */
   readonly touched: ReadonlySet<ObjectKey>;
 }
@@ -302,6 +319,8 @@ async function explainTypeErrors(changes: readonly Change[]): Promise<readonly C
 }
 
 async function examineTarget(target: Target, state: State, context: ExamineContext): Promise<Change> {
+  const { manager } = state.sync?.syncers.get(target.key) ?? {};
+  if (state.sync && manager) return examineSync(target, { ...context, manager, client: state.sync.client });
   const live = state.present.live.get(target.key);
   const filled = await substitute(target, state.substitutions.get(target) ?? [], context);
   if (!("missing" in filled)) return examine(filled, live, state.stored.record.get(target.key), context);

@@ -13,7 +13,7 @@ const onAnchors = { apiGroups: ["apps"], resources: ["controllerrevisions"], ver
 /** A kind's identity and rights, the controller's rights on its instances, and those of tenants. */
 export function rbacObjects(
   { metadata, spec }: KindDefinition,
-  settings: KindSettings,
+  settings: Pick<KindSettings, "rules" | "tenantRoles">,
   mayHoldChildren: boolean,
 ): KubernetesObject[] {
   const account = metadata.name as string;

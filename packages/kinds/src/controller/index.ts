@@ -4,6 +4,7 @@ export { controllerName, controllerObjects } from "../definition/controller-obje
 export { withdrawnOf } from "../definition/definition-status.ts";
 export { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../definition/kind-definition.ts";
 export { approveRollout, pauseRollout, resumeRollout, undoRollout } from "../operations/change-rollout.ts";
+export { findSync, type KindSync } from "./definitions/find-sync.ts";
 export type { KindStatistics, KindsControllerOptions } from "./definitions/kind-runners.ts";
 export { KindsController } from "./definitions/kinds-controller.ts";
 export { readLiveInstance } from "./definitions/live-instance.ts";

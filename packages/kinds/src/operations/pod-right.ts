@@ -39,6 +39,12 @@ export async function withPodRight(
   return objects.map((each) => (each === role && mayGrant ? { ...each, rules } : each));
 }
 
+/** Takes back what {@link withPodRight} has added. An equal rule of the author is another object, and stays. */
+export function withoutPodRight(object: KubernetesObject): KubernetesObject {
+  const rules = objectsAt(object, "rules");
+  return rules.includes(podRule) ? { ...object, rules: rules.filter((rule) => rule !== podRule) } : object;
+}
+
 async function may(resourceAttributes: JsonObject, client: KubeClient): Promise<boolean> {
   const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectAccessReview", metadata: {} };
   try {

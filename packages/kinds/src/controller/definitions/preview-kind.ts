@@ -74,6 +74,8 @@ interface PreviewOptions extends RequestOptions {
   readonly outer?: readonly KindPreview[] | undefined;
   /** Lists the cluster's definitions, which are large, so that the previews of one plan can share the list. @default the client */
   readonly lister?: Pick<KubeClient, "list"> | undefined;
+  /** Whether an instance is `unrendered` if the caller may not read what it needs. @default that is a failure */
+  readonly skipsUnreadable?: boolean | undefined;
   /** Called after each instance that would move, and with 0 while the instances and their children are read. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
 }
@@ -94,10 +96,18 @@ export async function previewKind(
     input = [],
     outer = [],
     lister,
+    skipsUnreadable,
   }: PreviewOptions = {},
 ): Promise<KindPreview> {
   const name = definition.metadata.name ?? "";
-  const checked = await checkDefinition(definition, client, renderer, { signal, released, input, outer, lister });
+  const checked = await checkDefinition(definition, client, renderer, {
+    signal,
+    released,
+    input,
+    outer,
+    lister,
+    skipsUnreadable,
+  });
   const { preview, revision, lagging, definitions, present, crd, kinds } = checked;
   if (crd === undefined || preview.refusals.length > 0 || lagging.length === 0) return { ...preview, moving: [] };
 
@@ -110,12 +120,18 @@ export async function previewKind(
   );
   const childClient = unpublished.length === 0 ? client : withUnpublishedSchemas(client, unpublished);
   const charts = new ChartRequests(renderer);
-  const options = { client: childClient, watches: "instances", renderer: charts.renderer, signal } as const;
+  const options = {
+    client: childClient,
+    watches: "instances",
+    renderer: charts.renderer,
+    signal,
+    skipsUnreadable,
+  } as const;
   await using kind = await openKind(state, options, () => onProgress?.(0, lagging.length));
   signal.throwIfAborted();
   if (kind.failure !== undefined) throw new SlipwayError(`${name}: ${kind.failure}`, { code: "READ_FAILED" });
   const reader = withComingClasses(readingOnce(client), input);
-  await using nested = new PublishedKinds({ client: childClient, kinds, renderer, signal, released });
+  await using nested = new PublishedKinds({ client: childClient, kinds, renderer, signal, released, skipsUnreadable });
   const running = present && (await findRevision(present as KindDefinition, present, { client, signal })); // its schema is in the CRD
   const moving = await previewInstances(lagging, revision, kind, {
     reader: () => reader,
@@ -171,7 +187,14 @@ async function checkDefinition(
   definition: KindDefinition,
   client: KubeClient,
   renderer: Renderer,
-  { signal, released = [], input = [], outer = [], lister = client }: PreviewOptions & { readonly signal: AbortSignal },
+  {
+    signal,
+    released = [],
+    input = [],
+    outer = [],
+    lister = client,
+    skipsUnreadable,
+  }: PreviewOptions & { readonly signal: AbortSignal },
 ): Promise<CheckedDefinition> {
   const name = definition.metadata.name ?? "";
   const definitions = await lister.list(kindDefinitionKind, { signal }).then(
@@ -189,9 +212,13 @@ async function checkDefinition(
     isServed && changesSchema(definition.spec, crd) ? findIncompatibility(definition.spec, crd, some) : undefined;
   const { message, removesUsedField = false } = misfit(instances) ?? {};
   const moved = outer.flatMap(({ moving }) => moving);
-  const followsOuter = removesUsedField && misfit(afterChanges(instances, moved)) === undefined;
+  // An outer instance that was not rendered may unset the field or not.
+  const unrendered = new Set(moved.flatMap((each) => each.unrendered?.uid ?? []));
+  const known = instances.filter(({ metadata }) => !metadata.ownerReferences?.some(({ uid }) => unrendered.has(uid)));
+  const followsOuter = removesUsedField && misfit(afterChanges(known, moved)) === undefined;
+  const doubt = followsOuter && known.length < instances.length && misfit(afterChanges(instances, moved))?.message;
   const published = (present ?? definition) as KindDefinition; // by its CRD
-  const access = { client, renderer, signal };
+  const access = { client, renderer, signal, skipsUnreadable };
   const rights =
     isServed && instances.length > 0
       ? await previewRights(
@@ -199,7 +226,11 @@ async function checkDefinition(
           access,
         ).catch(asReadFailure(name))
       : undefined;
-  const warnings = [...(rights?.warnings ?? []), ...(await warnOfDroppedRules(definition, input, access))];
+  const warnings = [
+    ...(doubt ? [`unless the instances that were not rendered unset it, this is refused: ${doubt}`] : []),
+    ...(rights?.warnings ?? []),
+    ...(await warnOfDroppedRules(definition, input, access)),
+  ];
   const refusals = [
     taken,
     present?.metadata.deletionTimestamp === undefined || (await takesNewCode(present, client, signal))

@@ -21,6 +21,7 @@ interface Access {
   readonly client: KubeClient;
   readonly renderer: Renderer;
   readonly signal: AbortSignal;
+  readonly skipsUnreadable?: boolean | undefined;
 }
 
 interface Publishing extends KindState {

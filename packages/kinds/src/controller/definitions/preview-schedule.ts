@@ -107,8 +107,8 @@ function asPublished(
   const revision = preview?.revision ?? statusOf(present).revision ?? "";
   const { [releaseAnnotation]: _, ...annotations } = (present ?? next).metadata.annotations ?? {};
   const metadata = { ...(present ?? next).metadata, annotations };
-  const isSpared = ({ changes, hooks, waits }: InstancePreview): boolean =>
-    changes.length === 0 && (hooks ?? waits) === undefined;
+  const isSpared = ({ changes, hooks, waits, unrendered }: InstancePreview): boolean =>
+    changes.length === 0 && (hooks ?? waits ?? unrendered) === undefined;
   return {
     definition: { ...next, metadata, status: { ...statusOf(present), revision } } as KindDefinition, // the status is a copy
     effects: new Map(preview?.moving.map(({ instance, effects }) => [instance, effects])),

@@ -23,6 +23,7 @@ interface PublishedOptions {
   readonly signal: AbortSignal;
   /** The definitions that are about to be published. @default an edit is previewed, which waits for no rollout */
   readonly released?: readonly KindDefinition[] | undefined;
+  readonly skipsUnreadable?: boolean | undefined;
 }
 
 export class PublishedKinds implements AsyncDisposable {
@@ -42,7 +43,7 @@ export class PublishedKinds implements AsyncDisposable {
   };
 
   async #read(name: string): Promise<OpenedKind | undefined> {
-    const { client, kinds, renderer, signal, released } = this.#options;
+    const { client, kinds, renderer, signal, released, skipsUnreadable } = this.#options;
     const isServed = kinds.some(
       ({ group, kind }) => group === kindDefinitionKind.group && kind === kindDefinitionKind.kind,
     );
@@ -59,7 +60,7 @@ export class PublishedKinds implements AsyncDisposable {
     const state = next
       ? stateAfterPublishing(next, present, revision, crd, kinds)
       : { definition: present, crd, kinds };
-    const kind = await openKind(state, { client, renderer, signal, watches: "nothing" });
+    const kind = await openKind(state, { client, renderer, signal, skipsUnreadable, watches: "nothing" });
     this.#open.push(kind);
     const revisions = new Map(
       [running, revision].map((each) => [each.name, Promise.resolve<Revision | undefined>(each)]),

@@ -110,6 +110,8 @@ async function attempt(
   { reader, presentRevision, addRunningSecrets, findNested }: PreviewOptions,
 ): Promise<PreviewAttempt> {
   const next = await previewInstance(instance, revision, kind, { reader: reader(), addRunningSecrets, findNested });
+  if (next.fault === "authorization" && kind.options.skipsUnreadable)
+    return { instance: next.instance, changes: [], unrendered: { uid: instance.metadata.uid ?? "" } };
   const present = presentRevision(instance);
   const isRetried = next.fault === "outage" || next.fault === "authorization";
   if (!next.failure?.isNew || isRetried || present === undefined || rolloutInstanceOf(instance).isReady) return next;

@@ -1,6 +1,13 @@
 import { CachedClient, type ControllerHost, type InformerStore } from "@slipway/controller";
 import type { Parent } from "@slipway/deploy/engine";
-import type { ApiResource, JsonPatchOperation, KubeClient, KubernetesObject, ObjectRef } from "@slipway/objects";
+import type {
+  ApiResource,
+  GroupKind,
+  JsonPatchOperation,
+  KubeClient,
+  KubernetesObject,
+  ObjectRef,
+} from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
 import { parseStructuralSchema, type StructuralSchema } from "@slipway/objects/schema";
 import { hashOf } from "../../../definition/hash.ts";
@@ -31,6 +38,8 @@ export interface KindOptions {
   readonly lacksOperators?: boolean | undefined;
   /** What a preview watches. The objects of an instance must then be given to `children.assume`. @default everything */
   readonly watches?: "instances" | "nothing" | undefined;
+  /** Whether a preview leaves out the instances that need a right to read which its user lacks. @default they fail */
+  readonly skipsUnreadable?: boolean | undefined;
   /** What all kinds of a controller share, so that their memory has one limit. @default the kind has its own */
   readonly shared?: Pick<RunningKind, "readBudget" | "recentLists"> | undefined;
   /** @default a preview reads them from the cluster */
@@ -70,6 +79,8 @@ export class RunningKind implements AsyncDisposable {
   readonly recentLists: RecentLists;
   /** The uids of the Secrets that pods read. They salt the recorded checksums, so they must not be stored. */
   readonly secretUids: Map<string, readonly string[]> = new Map();
+  /** With `skipsUnreadable`: the refusals that have kept objects out of {@link listObjectsOf}, by `group/Kind`. */
+  readonly unlisted: Map<string, unknown> = new Map();
   /** Caches the instances and records their Events, with the controller's own rights. */
   readonly #cluster: CachedClient;
   readonly #childCluster: CachedClient;
@@ -176,7 +187,10 @@ export class RunningKind implements AsyncDisposable {
   /** Reads the objects of these instances from the cluster instead of the cache. */
   listObjectsOf(parents: readonly Parent[]): Promise<readonly KubernetesObject[]> {
     const resources = servedAmong(this.state.definition.spec.creates, this.state.kinds);
-    return listObjectsOf(parents, resources, this.options.childClient, this.options.signal);
+    const { childClient, signal, skipsUnreadable } = this.options;
+    const note = ({ group, kind }: GroupKind, error: unknown): void =>
+      void this.unlisted.set(`${group}/${kind}`, error);
+    return listObjectsOf(parents, resources, childClient, signal, skipsUnreadable ? note : undefined);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

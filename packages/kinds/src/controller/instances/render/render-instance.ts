@@ -1,4 +1,5 @@
 import type { ReadinessRule } from "@slipway/deploy";
+import { refOfChild } from "@slipway/deploy/engine";
 import {
   type Compiled,
   formatFieldError,
@@ -16,6 +17,7 @@ import { decodedDataOf } from "@slipway/objects/secrets";
 import { listSome } from "../../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../definition/outcome.ts";
 import type { Right } from "../../../definition/rights.ts";
+import { recordedChildren } from "../../../record/children.ts";
 import type { Finding, Findings } from "../../../record/findings.ts";
 import { argumentsFor } from "../../../record/kubectl-arguments.ts";
 import { isManagedBy } from "../../../record/owners.ts";
@@ -34,7 +36,7 @@ import {
 } from "../../../render/resolver.ts";
 import { findLeak } from "../../../render/status-leak.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import { isSecretOf, readSecret, secretWith } from "../secrets/generated-secret.ts";
+import { isSecretOf, notedSecretOf, readSecret, secretRefOf, secretWith } from "../secrets/generated-secret.ts";
 import { type ActionMark, takeActionMarks } from "./action-marks.ts";
 import { judgeChild, refuseDropped } from "./allowed-children.ts";
 import type { AppliedReads, ChangedReads } from "./applied-reads.ts";
@@ -132,6 +134,15 @@ export function knownStateOf({ parent, cached }: Pick<RenderRequest, "parent" | 
   };
 }
 
+/** @throws the refusal that has hidden a child or the generated Secret. A render would take them for absent. */
+function assertAllListed({ parent }: RenderRequest, { unlisted }: RunningKind): void {
+  if (unlisted.size === 0) return;
+  const generated = notedSecretOf(parent) === undefined ? [] : [secretRefOf(parent)];
+  for (const { group, kind } of [...recordedChildren(parent.object).map(refOfChild), ...generated]) {
+    if (unlisted.has(`${group}/${kind}`)) throw unlisted.get(`${group}/${kind}`);
+  }
+}
+
 /** Runs `work` within the budget for reads, which may start it a second time. */
 async function withResolver<Result>(
   request: RenderRequest,
@@ -142,6 +153,7 @@ async function withResolver<Result>(
   const { parent, revision, secrets, applied, onRead } = request;
   const { renderer, childClient: client, signal } = kind.options;
   const { name = "", namespace = "", uid } = parent.object.metadata;
+  assertAllListed(request, kind);
   const spec = await kind.specs.specOf(parent.object, revision, kind.state.crd);
   if (typeof spec === "string") throw new RenderFailure("RenderFailed", spec);
   const publicNames = publicNamesOf(kind.state.definition.spec, name);
