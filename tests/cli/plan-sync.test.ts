@@ -176,13 +176,14 @@ describe("a folder of kinds", () => {
   test("a new kind goes the way of the others, also in a list of environments", async () => {
     define("site/kinds/inner.ts", "Inner", spec('old: { type: "string" }'));
     define("site/kinds/outer.ts", "Outer", outer('{ old: "x" }'));
-    await sync("flux", "site/kinds");
+    define("apart.ts", "Apart", "");
+    for (const input of ["apart.ts", "site/kinds"]) await sync("flux", input);
     await order("Outer", "outer");
     define("site/kinds/fresh.ts", "Fresh", "");
     const text = await ci(0, "plan site/kinds");
     expect(text).toMatch(/^\+ KindDefinition\/fresh/m);
     expect(text).toContain("8 to create, 16 unchanged");
-    expect(text).toContain("note: KindDefinition/webs.acme.example: Flux (flux-system/kinds) applies it too");
+    expect(text).toContain("note: KindDefinition/aparts.acme.example: Flux (flux-system/kinds) applies it too");
 
     const fleet = new Fleet(folder, { a: ci.kubeconfig });
     const { ok } = fleet.project("fleet", () => ({ input: "../site/kinds" }));
