@@ -61,7 +61,7 @@ export function reviewerOf(cluster: KubeClient, signal: AbortSignal): Reviewer {
     return (await reader.get(ref, { signal })) as KubernetesObject; // the plan has just read it
   };
   const client: KubeClient = {
-    ...estimatingDryRuns(reader, lacksRight, judge),
+    ...estimatingDryRuns(reader, lacksRight, () => {}, judge),
     create: (object, options) => cluster.create(object, options).catch(orElse(options, () => judge(object))),
     update: (object, options) =>
       cluster

@@ -11,7 +11,8 @@ import { predict } from "../model/predict.ts";
 export function estimatingDryRuns(
   client: KubeClient,
   isRefused: (error: unknown) => boolean,
-  judge: (merged: KubernetesObject, live: KubernetesObject | undefined) => Promise<KubernetesObject>,
+  onEstimate: () => void,
+  judge?: (merged: KubernetesObject, live: KubernetesObject | undefined) => Promise<KubernetesObject>,
 ): KubeClient {
   return {
     ...client,
@@ -22,7 +23,8 @@ export function estimatingDryRuns(
         if (options.dryRun !== true || !isRefused(error)) throw error;
         const live = await client.get(refOf(body), { signal: options.signal });
         const merged = live && predict(live, body, { replaced: [appliedBy(live, options.fieldManager) ?? []].flat() });
-        return judge(merged ?? body, live);
+        onEstimate();
+        return judge?.(merged ?? body, live) ?? merged ?? body;
       }
     },
   };

@@ -31,9 +31,8 @@ export async function previewEdits(
 ): Promise<readonly EditPreview[]> {
   const updates = changesOf(plan).filter((change): change is Update => "body" in change && mayChangeRender(change));
   let isEstimated = false;
-  const onEstimate = async (merged: KubernetesObject): Promise<KubernetesObject> => {
+  const onEstimate = (): void => {
     isEstimated = true;
-    return merged;
   };
   const client = estimatingDryRuns(cluster, (error) => faultOf(error) === "authorization", onEstimate);
   await using published = new PublishedKinds({ client, kinds: await client.kinds({ signal }), renderer, signal });
