@@ -16,6 +16,9 @@ export interface JobMessage extends Omit<Job, "code"> {
   readonly isFirst: boolean;
 }
 
+/** What a worker says about a job: `loaded` once its revision is ready to be called, and then the result. */
+export type WorkerMessage = "loaded" | JobResult;
+
 export type JobResult = { readonly effects?: Effects } & (
   | { readonly text: string }
   | {

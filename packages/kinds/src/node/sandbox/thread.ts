@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
-import type { Job, JobMessage, JobResult } from "./job.ts";
+import type { Job, JobMessage, JobResult, WorkerMessage } from "./job.ts";
 import type { Engine } from "./machine.ts";
 
 declare const WebAssembly: { compile(bytes: Uint8Array): Promise<object> };
@@ -30,17 +30,19 @@ export class Thread {
     this.#worker.catch(() => {});
   }
 
-  async run(job: Job): Promise<JobResult> {
+  /** @param onLoaded Called once the worker has started and has loaded the revision. */
+  async run(job: Job, onLoaded?: () => void): Promise<JobResult> {
     this.#isReusable = false;
     this.#worker ??= takeSpare() ?? start();
     const worker = await this.#worker;
     return new Promise((resolve) => {
       const finish = (outcome: JobResult): void => {
         clearTimeout(timer);
-        worker.off("message", finish).off("error", fail).off("exit", onExit).unref();
+        worker.off("message", hear).off("error", fail).off("exit", onExit).unref();
         this.#isReusable = !("failure" in outcome && outcome.isOverLimit);
         resolve(outcome);
       };
+      const hear = (message: WorkerMessage): void => (message === "loaded" ? onLoaded?.() : finish(message));
       const end = (failure: string): void => {
         void this.stop();
         finish({ failure, isOverLimit: true });
@@ -51,7 +53,7 @@ export class Thread {
         () => end(`the render exceeded its limit of work and was ended after ${MAX_SECONDS} seconds.`),
         MAX_SECONDS * 1000,
       );
-      worker.on("message", finish).on("error", fail).on("exit", onExit).ref();
+      worker.on("message", hear).on("error", fail).on("exit", onExit).ref();
       const { bundle, sourceMap, config } = job.code;
       const isSame = bundle === this.#code?.bundle && sourceMap === this.#code.sourceMap;
       const message: JobMessage = { ...job, code: isSame ? { config } : job.code, isFirst: this.#code === undefined };

@@ -5,16 +5,23 @@ import { Threads } from "./threads.ts";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** Renders of instances named `slow…` run into the limit after 30 seconds. */
-function start() {
+/** Renders of instances named `slow…` run into the limit after 30 seconds. A thread's first job takes `loadMs` more. */
+function start(loadMs: (thread: number) => number = () => 0) {
   const ended: string[] = [];
+  let created = 0;
   const threads = new Threads(() => {
-    let stop = () => {};
-    const run = ({ input }: Job) =>
+    let [stop, waitMs] = [() => {}, loadMs(created++)];
+    const run = ({ input }: Job, onLoaded?: () => void) =>
       new Promise<JobResult>((resolve) => {
         stop = () => resolve({ failure: "stopped", isOverLimit: true });
-        if (input?.name.startsWith("slow")) setTimeout(resolve, 30_000, { failure: "limit", isOverLimit: true });
-        else resolve({ text: "" });
+        const call = () => {
+          waitMs = 0;
+          onLoaded?.();
+          if (input?.name.startsWith("slow")) setTimeout(resolve, 30_000, { failure: "limit", isOverLimit: true });
+          else resolve({ text: "" });
+        };
+        if (waitMs > 0) setTimeout(call, waitMs);
+        else call();
       });
     return { run, stop: async () => stop() };
   });
@@ -24,7 +31,7 @@ function start() {
       .run({ revision: "r", code: { bundle: "" }, input })
       .then((result) => ended.push("failure" in result ? result.failure : name));
   };
-  return { ended, render };
+  return { ended, render, created: () => created };
 }
 
 test.for([
@@ -47,4 +54,19 @@ test("a slow render does not hold up its neighbour", async () => {
   render("a", "quick");
   await vi.advanceTimersByTimeAsync(1_000);
   expect(ended).toEqual(["quick"]);
+});
+
+test("a busy machine, on which loading takes seconds, keeps one thread for all renders", async () => {
+  const { ended, render, created } = start(() => 4_000);
+  for (let index = 0; index < 20; index++) render(`a${index}`, "quick");
+  await vi.advanceTimersByTimeAsync(4_000);
+  expect({ ended: ended.length, threads: created() }).toEqual({ ended: 20, threads: 1 });
+});
+
+test("a load that hangs lets the others pass after ten seconds", async () => {
+  const { ended, render } = start((thread) => (thread === 0 ? 30_000 : 0));
+  render("a", "first");
+  render("b", "second");
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(ended).toEqual(["second"]);
 });

@@ -4,6 +4,11 @@ import { Thread } from "./thread.ts";
 const MAX_THREADS = 3;
 /** After this long, a job no longer keeps the others waiting. This decides only where jobs run, never their outcome. */
 const SLOW_AFTER_MS = 1000;
+/**
+ * The start of a thread and the loading of a revision have their own time. Another thread would have to repeat them, so on a
+ * busy machine each job would count as slow, and would end a thread that had nearly finished loading.
+ */
+const SLOW_LOAD_AFTER_MS = 10_000;
 const MAX_SUSPECTS = 10_000;
 /** After so many slow jobs in a row, a namespace's other instances of that revision count as slow too. */
 const MAX_STRIKES = 3;
@@ -95,13 +100,17 @@ export class Threads implements AsyncDisposable {
     this.#queue.splice(this.#queue.indexOf(task), 1);
     this.#running.set(task, thread);
     task.lane = lane;
-    const timer = setTimeout(() => {
+    const onOverdue = (): void => {
       if (task.lane !== "quick") return;
       task.lane = "overdue";
       this.#strike(task);
       this.#dispatch();
-    }, SLOW_AFTER_MS);
-    const running = thread.run(task.job);
+    };
+    let timer = setTimeout(onOverdue, SLOW_LOAD_AFTER_MS);
+    const running = thread.run(task.job, () => {
+      clearTimeout(timer);
+      timer = setTimeout(onOverdue, SLOW_AFTER_MS);
+    });
     const outcome = await running.catch(() => undefined);
     clearTimeout(timer);
     if (!this.#running.delete(task)) return; // evicted

@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { type GuestRequest, NOT_ALLOWED } from "../../guest/protocol.ts";
 import { createFrameFinder, type Frame } from "./author-frames.ts";
 import { createAnswerer, type Effects, toJson } from "./host-calls.ts";
-import type { Job, JobMessage, JobResult } from "./job.ts";
+import type { Job, JobMessage, JobResult, WorkerMessage } from "./job.ts";
 import { type Ending, type Engine, HEAP_MIB, Machine, type Snapshot } from "./machine.ts";
 
 /** About a second of ordinary code. */
@@ -59,6 +59,7 @@ async function run(job: Job): Promise<JobResult> {
   keep(revision, loaded);
   if ("refusal" in loaded) return loaded.refusal;
   if (machine === undefined || machine.isSpent) machine = await Machine.create(engine);
+  parentPort?.postMessage("loaded" satisfies WorkerMessage);
   const request: GuestRequest =
     input === undefined
       ? { call: "describe" }
