@@ -1,13 +1,15 @@
 /** Releases bad and harmless changes of the starter platform while tenants write through Traefik. CONTRIBUTING.md has the switches. */
-import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { runProgram, startRealCluster } from "../../testbed/src/index.ts";
 import { kindFolder } from "../support/kind-folder.ts";
 import { namedContext, type PodCluster } from "./cluster.ts";
-import { badChanges, type Change, harmlessChanges } from "./releases/changes.ts";
+import { badChanges, blindChanges, type Change, harmlessChanges } from "./releases/changes.ts";
 import { bin, type Outcome, Trial } from "./releases/trial.ts";
 
-const { SLIPWAY_CHANGES: file, SLIPWAY_NO_SETTINGS: lacksSettings } = process.env;
+// With more trials at once, their probes and requests leave two cores no time for the releases.
+vi.setConfig({ maxConcurrency: 3 });
+
+const lacksSettings = process.env.SLIPWAY_NO_SETTINGS;
 const timeout = 1_800_000;
 const folder = kindFolder();
 const stop = new AbortController();
@@ -25,11 +27,6 @@ afterAll(async () => {
   stop.abort();
   await cluster?.[Symbol.asyncDispose]();
 });
-
-/** Nothing is known about the changes of a file, so they get the full waits unless they say otherwise. */
-function readChanges(path: string): readonly Change[] {
-  return JSON.parse(readFileSync(path, "utf8")).map((change: Change) => ({ isSlow: true, ...change }));
-}
 
 const numbered = (sort: string, changes: readonly Change[]) =>
   changes.map((change, index) => [`${sort}-${index + 1}`, change] as const);
@@ -51,9 +48,12 @@ async function release(id: string, change: Change, trial: Trial): Promise<Outcom
 }
 
 // These need the testbed's own Traefik and controller, so they do not run in a cluster that a context names.
-describe.skipIf(namedContext)("bad releases", () => {
-  const rows = numbered("bad", file ? readChanges(file) : badChanges);
-  const harmed = new Map<string, number>();
+describe.skipIf(namedContext).for([
+  ["bad", badChanges],
+  ["blind", blindChanges],
+] as const)("%s releases", ([sort, changes]) => {
+  const rows = numbered(sort, changes);
+  const harmed: number[] = [];
   /** Setting up the tenants costs more than a revert, so the next row takes them over. */
   const used: Trial[] = [];
 
@@ -71,19 +71,19 @@ describe.skipIf(namedContext)("bad releases", () => {
     // A release that is still under way, or a change that does not compile, would flatter the score.
     expect(outcome.output).not.toMatch(/timed out: |SyntaxError|is not defined/);
     if (change.says && !lacksSettings) expect(outcome.output).toMatch(change.says);
-    harmed.set(id, harmedIn(outcome));
+    harmed.push(harmedIn(outcome));
+    if (!lacksSettings) expect(harmedIn(outcome) > 1, outcome.output).toBe(change.isMissed ?? false);
   });
 
   afterAll(async () => {
     for (const trial of used) await trial[Symbol.asyncDispose]();
-    const misses = [...harmed].filter(([, count]) => count > 1).map(([id]) => id);
-    process.stdout.write(`${harmed.size - misses.length} of ${harmed.size} bad releases harmed at most one tenant.\n`);
-    if (!file && !lacksSettings) expect(misses.length, misses.join()).toBeLessThanOrEqual(2);
+    const caught = harmed.filter((count) => count <= 1);
+    process.stdout.write(`${caught.length} of ${harmed.length} ${sort} releases harmed at most one tenant.\n`);
   });
 });
 
-// These need the testbed too, and a file of changes asks only for its own score.
-describe.skipIf(namedContext || file)("harmless releases", () => {
+// These need the testbed too.
+describe.skipIf(namedContext)("harmless releases", () => {
   // Setting up the tenants costs more than a release, so several releases follow each other. Only the first may have a `spec`.
   const rows = numbered("harmless", harmlessChanges);
   const series = [rows.slice(0, 3), rows.slice(3, 6), rows.slice(6)].map(

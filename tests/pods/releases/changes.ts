@@ -1,4 +1,4 @@
-/** Changes to the starter platform, as plain data. Both lists are model-labelled. docs/reference/workloads.md has the outcomes. */
+/** Changes to the starter platform, as plain data. The lists are model-labelled. docs/reference/workloads.md has the outcomes. */
 
 /** Replaces the first `from` in a file of the project, which must have it. */
 export type Edit = readonly [file: string, from: string, to: string];
@@ -19,12 +19,14 @@ export interface Change {
   readonly says?: string;
   /** Whether the fault may take minutes to show, so that no wait is shortened. */
   readonly isSlow?: boolean;
+  /** Whether the manual lists it as a miss. Every other change must harm at most one tenant. */
+  readonly isMissed?: boolean;
 }
 
 const [webApp, database, site] = ["kinds/web-app.ts", "kinds/database.ts", "kinds/site.ts"];
 const [postgres, config] = ["kinds/postgres/pods.ts", "environments/production.yaml"];
 
-const inWebContainer = (field: string): Edit => [webApp, "      lifecycle: {", `${field}, lifecycle: {`];
+const inWebContainer = (field: string): Edit => [webApp, "lifecycle: {", `${field}, lifecycle: {`];
 const inWebPod = (field: string): Edit => [webApp, "...spreadOut(selector)", `...spreadOut(selector), ${field}`];
 const webVariable = (name: string, value: string): Edit =>
   inWebContainer(`env: withVariable("${name}", ${value}, spec.env)`);
@@ -89,6 +91,7 @@ export const badChanges: readonly Change[] = [
       webVariable("PGSSLMODE", 'lookup("configmaps", "settings", "default").data.sslMode'),
     ],
     settings: [{ sslMode: "prefer" }, { sslMode: "require" }],
+    isMissed: true,
     isSlow: true,
   },
   {
@@ -116,6 +119,71 @@ export const badChanges: readonly Change[] = [
     title: "PostgreSQL is pointed at an empty folder of its disk",
     says: "PGDATA",
     edits: [[postgres, '"/data/postgres"', '"/data/17"']],
+  },
+];
+
+const annotated = (key: string, value: string): string =>
+  `metadata: { ...metadata, annotations: { "traefik.ingress.kubernetes.io/${key}": "${value}" } },`;
+
+/** These were written without knowledge of the verifications, and the verifications without knowledge of these. */
+export const blindChanges: readonly Change[] = [
+  {
+    title: "The Service selects a label that no pod has",
+    says: "select no pod",
+    edits: [[webApp, "selector: labels, ports", 'selector: { ...labels, tier: "web" }, ports']],
+  },
+  {
+    title: "The Ingress names a middleware that Traefik lacks",
+    says: "passed before the move, and fails now",
+    edits: [
+      [webApp, '"ingress", {\n      metadata,', `"ingress", { ${annotated("router.middlewares", "compress@file")}`],
+    ],
+  },
+  {
+    title: "Traefik speaks HTTPS to pods that speak HTTP",
+    says: "passed before the move, and fails now",
+    edits: [[webApp, '"service", {\n      metadata,', `"service", { ${annotated("service.serversscheme", "https")}`]],
+  },
+  {
+    title: "Web pods lose the cluster's DNS",
+    says: "passed before the move, and fails now",
+    edits: [inWebPod('dnsPolicy: "Default"')],
+  },
+  {
+    title: "Site puts www. before every host",
+    isMissed: true,
+    edits: [[site, "...webSettings, env,", '...webSettings, host: spec.host && "www." + spec.host, env,']],
+  },
+  {
+    title: "PostgreSQL listens only on localhost",
+    says: "passed before the move, and fails now",
+    edits: [[postgres, '    name: "postgres",\n', 'name: "postgres", command: ["postgres", "-h", "localhost"],']],
+  },
+  {
+    title: "The database's claim template is renamed",
+    says: "volumeClaimTemplates",
+    edits: [
+      [database, '{ name: "data" }', '{ name: "pgdata" }'],
+      [postgres, '{ name: "data",', '{ name: "pgdata",'],
+    ],
+  },
+  {
+    title: "The database's address names the database postgres",
+    says: "passed before the move, and fails now",
+    edits: [[database, "5432/app", "5432/postgres"]],
+  },
+  {
+    title: "Web pods get a liveness probe on a wrong port",
+    says: "did not recover",
+    edits: [inWebContainer("livenessProbe: { tcpSocket: { port: 8081 } }")],
+    isSlow: true,
+  },
+  {
+    title: "Scheduled dumps use the Job of the last dump, which locks clients out",
+    says: "RolloutStopped",
+    spec: { database: { dumps: { schedule: "*/2 * * * *" } } },
+    edits: [[database, 'dumpJob(server, dumps, "scheduled", spec.dumps.keep)', "lastDumpJob(server, dumps)"]],
+    isSlow: true,
   },
 ];
 
