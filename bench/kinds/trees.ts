@@ -23,7 +23,14 @@ import { pauseMs } from "./operate.ts";
 const [group, kinds] = ["acme.example", ["Store", "Front", "Shop"]] as const;
 const definitions = { group: "kinds.slipway", version: "v1alpha1", kind: "KindDefinition" };
 
-/** A Shop nests a Store and a Front that depends on it. Each of the three writes its release into a ConfigMap. */
+const others: Readonly<Record<string, readonly string[]>> = {
+  Shop: [`stores.${group}`, `fronts.${group}`],
+  Store: ["cronjobs.batch", "jobs.batch"],
+};
+const pod = { restartPolicy: "Never", containers: [{ name: "dump", image: "dump" }] };
+const cronJobSpec = JSON.stringify({ schedule: "@yearly", jobTemplate: { spec: { template: { spec: pod } } } });
+
+/** A Shop nests a Store, which has a CronJob, and a Front that depends on it. Each of the three writes its release into a ConfigMap. */
 function moduleOf(kind: string): string {
   const nested = (inner: string): string =>
     `new ApiObject(chart, "${inner}", { apiVersion: "${group}/v1", kind: "${inner}", metadata: { name }, spec: {} })`;
@@ -35,10 +42,11 @@ export default defineKind({
   kind: "${kind}",
   spec: { type: "object", properties: {} },
   config: { type: "object", properties: { release: { type: "string", default: "1" } } },
-  creates: ["configmaps"${kind === "Shop" ? `, "stores.${group}", "fronts.${group}"` : ""}],
+  creates: ${JSON.stringify(["configmaps", ...(others[kind] ?? [])])},
   render(chart, { name, config }) {
     new ApiObject(chart, "map", { apiVersion: "v1", kind: "ConfigMap", metadata: { name: name + "-${kind.toLowerCase()}" }, data: config });
     ${kind === "Shop" ? `${nested("Front")}.addDependency(${nested("Store")});` : ""}
+    ${kind === "Store" ? `new ApiObject(chart, "dumps", { apiVersion: "batch/v1", kind: "CronJob", metadata: { name }, spec: ${cronJobSpec} });` : ""}
   },
 });
 `;
