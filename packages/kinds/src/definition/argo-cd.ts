@@ -13,7 +13,7 @@ export function withSyncOptions(object: KubernetesObject): KubernetesObject {
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
-/** In Lua. Definitions and instances have the same conditions. */
+/** In Lua. Definitions and instances have the same conditions. Without `deletionMessage`, a deletion that is stuck would show no cause. */
 const healthCheck = `local found = {}
 for _, condition in ipairs(obj.status and obj.status.conditions or {}) do
   if condition.observedGeneration == obj.metadata.generation then found[condition.type] = condition end
@@ -24,7 +24,7 @@ local health = "Progressing"
 if ready.status == "True" then health = "Healthy" end
 if ready.reason == "Paused" then health = "Suspended" end
 if found.Stalled ~= nil and found.Stalled.status == "True" then health = "Degraded" end
-return { status = health, message = ready.message }
+return { status = health, message = ready.message, deletionMessage = ready.message }
 `;
 
 /** The entries of the ConfigMap `argocd-cm` that give the health of all definitions, and of the instances of these kinds. */
