@@ -1,5 +1,5 @@
 /** Releases bad and harmless changes of the starter platform while tenants write through Traefik. CONTRIBUTING.md has the switches. */
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, test, vi } from "vitest";
 import { runProgram, startRealCluster } from "../../testbed/src/index.ts";
 import { kindFolder } from "../support/kind-folder.ts";
 import { namedContext, type PodCluster } from "./cluster.ts";
