@@ -1,11 +1,12 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { kindDefinitionKind } from "@slipway/kinds/definitions";
 import { describe, expect, test } from "vitest";
 import { Fleet } from "./fleet.ts";
 import { configMap } from "./kind-cluster.ts";
 import { syncScene, type Tool } from "./sync-scene.ts";
 
-const { folder, server, admin, sync, write, order, user } = await syncScene();
+const { folder, cluster, server, admin, sync, write, order, user } = await syncScene();
 
 const reading = (group: string, ...resources: string[]) => ({ apiGroups: [group], resources, verbs: ["get", "list"] });
 const base = [
@@ -51,7 +52,7 @@ describe.for<[Tool, string, string]>([
       const text = await run(0, `plan ${path}`);
       expect(text).toContain('data.value: "one" → "two"');
       expect(text).toMatch(/- ClusterRole\/\S+:edit +it leaves Git/);
-      expect(text).toContain(`${name} will apply the kinds once you commit`);
+      expect(text).toContain(`If you commit the output of slipway synth, ${name} will apply the kinds`);
       expect(text).not.toMatch(/slipway apply|adopt|metadata\./);
       expect(text.includes("The server was not asked about 3 objects")).toBe(run === ci);
       const { changes, syncedBy, set } = JSON.parse(await run(0, `plan ${path} -o json`));
@@ -187,10 +188,10 @@ describe("a folder of kinds", () => {
 
     const fleet = new Fleet(folder, { a: ci.kubeconfig });
     const { ok } = fleet.project("fleet", () => ({ input: "../site/kinds" }));
-    expect((await ok("plan --strict --env a")).stdout).toContain("8 to create, 16 unchanged");
+    expect((await ok("plan --env a")).stdout).toContain("8 to create, 16 unchanged");
     const both = new Fleet(folder, { a: ci.kubeconfig, b: server.kubeconfig });
     const project = both.project("fleet", (name) => ({ input: "../site/kinds", set: name }));
-    expect((await project.ok("plan")).stdout).toContain("will apply the kinds once you commit");
+    expect((await project.ok("plan")).stdout).toContain("will apply the kinds regardless of any warning");
     expect((await project.fails("apply --yes")).output).toContain("it belongs to Flux");
   });
 
@@ -204,5 +205,66 @@ describe("a folder of kinds", () => {
     define("site/kinds/inner.ts", "Inner", spec('old: { type: "string" }'));
     rmSync(join(folder.path, "site/kinds/outer.ts"));
     expect(await ci(1, "plan site/kinds --strict")).toMatch(/warning: KindDefinition\/outers\S+ it was built with/);
+  });
+});
+
+describe("a commit that needs a second look", () => {
+  test("a kind with instances that the folder lacks is a warning, and no single module is expected to have it", async () => {
+    define("shelf/kept.ts", "Kept", "");
+    define("shelf/gone.ts", "Gone", "");
+    await sync("flux", "shelf");
+    rmSync(join(folder.path, "shelf/gone.ts"));
+    expect(await ci(0, "plan shelf")).toMatch(/note: KindDefinition\/gones.* It has 0 instances/);
+    await order("Gone", "gone");
+    const text = await ci(0, "plan shelf");
+    expect(text).toMatch(/warning: KindDefinition\/gones.* It has 1 instance\./);
+    expect(text).not.toContain("would change nothing");
+    expect(await ci(0, "plan shelf/kept.ts --strict")).toContain("would change nothing");
+
+    define("shelf/kept.ts", "Kept", 'catalog: { description: "new" },');
+    const refused = await ci(1, "plan shelf --strict");
+    expect(refused).toContain("--strict fails on");
+    expect(refused).toMatch(/If you commit .* will apply the kinds regardless of any warning/);
+  });
+
+  test("an immutable field of a nested instance is refused without the right to write", async () => {
+    const zone =
+      'zone: { type: "string", "x-kubernetes-validations": [{ rule: "self == oldSelf", message: "the zone is fixed" }] }';
+    const house = (value: string) =>
+      define(
+        "nest/house.ts",
+        "House",
+        `creates: ["rooms.acme.example"], render(chart, { name }) {
+        new ApiObject(chart, "room", { apiVersion: "acme.example/v1", kind: "Room", metadata: { name }, spec: ${value} }); }`,
+      );
+    define("nest/room.ts", "Room", spec(`${zone}, color: { type: "string" }`));
+    house('{ zone: "a" }');
+    await sync("argo", "nest");
+    await order("House", "house");
+    house('{ zone: "a", color: "red" }');
+    await ci(0, "plan nest/house.ts");
+    house('{ zone: "b" }');
+    for (const run of [admin, ci]) expect(await run(1, "plan nest/house.ts")).toContain("the zone is fixed");
+  });
+
+  test.for<[Tool, string]>([
+    ["flux", "Vine"],
+    ["argo", "Reed"],
+  ])("only Flux heeds its marks on an object of %s", async ([tool, kind]) => {
+    const [path, name] = [`${kind.toLowerCase()}.ts`, `${kind.toLowerCase()}s.acme.example`];
+    define(path, kind, 'catalog: { description: "old" },');
+    await sync(tool, path);
+    define(path, kind, 'catalog: { description: "new" },');
+    const apiVersion = `${kindDefinitionKind.group}/${kindDefinitionKind.version}`;
+    for (const [key, value] of [
+      ["reconcile", "disabled"],
+      ["ssa", "Ignore"],
+      ["ssa", "IfNotPresent"],
+    ]) {
+      const annotations = { [`kustomize.toolkit.fluxcd.io/${key}`]: `${value}` };
+      const marked = { apiVersion, kind: "KindDefinition", metadata: { name, annotations } };
+      await cluster.client.apply(marked, { fieldManager: "somebody" });
+      await ci(tool === "flux" ? 0 : 1, `plan ${path} --exit-code`);
+    }
   });
 });

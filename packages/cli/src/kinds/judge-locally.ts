@@ -11,7 +11,7 @@ import {
   objectsAt,
   withValueAt,
 } from "@slipway/objects";
-import { checkObjects, type ObjectProblem } from "@slipway/objects/check";
+import { type CheckOptions, checkObjects, type ObjectProblem } from "@slipway/objects/check";
 import { refOf } from "@slipway/objects/cluster";
 import { immutableDifferences, isJob } from "@slipway/objects/facts";
 import { findKind, withKubernetesDefaults } from "@slipway/objects/kubernetes";
@@ -33,9 +33,9 @@ export function judgeLocally(
     if (errors.length > 0) throw invalid(ref, ref.name, errors);
   };
   // The cluster may be newer than our schemas, so what it has accepted before is no problem.
-  const accepted = live === undefined ? [] : problemsOf(live, crd);
+  const accepted = live === undefined ? [] : problemsOf(live, live, crd);
   refuse(
-    problemsOf(wanted, crd)
+    problemsOf(wanted, live, crd)
       .filter(({ field, fact }) => !accepted.some((each) => each.field === field && each.fact === fact))
       .map(({ field, fact }) => ({ type: "FieldValueInvalid", field, hidesValue: true, detail: fact })),
   );
@@ -45,8 +45,13 @@ export function judgeLocally(
   return next;
 }
 
-function problemsOf(object: KubernetesObject, crd: KubernetesObject | undefined): readonly ObjectProblem[] {
-  const options = { readSchema: readCustomSchema, findErrors: findErrorsWithExpressions };
+function problemsOf(
+  object: KubernetesObject,
+  old: KubernetesObject | undefined,
+  crd: KubernetesObject | undefined,
+): readonly ObjectProblem[] {
+  const readSchema: CheckOptions["readSchema"] = (schema) => (each) => readCustomSchema(schema)(each, old);
+  const options = { readSchema, findErrors: findErrorsWithExpressions };
   const problems = checkObjects([object], { ...options, findDefinitions: () => (crd === undefined ? [] : [crd]) });
   return problems.filter(({ severity }) => severity === "error");
 }

@@ -58,12 +58,14 @@ function describeUnasked(count: number): readonly string[] {
   return [`The server was not asked about ${objects} validated locally, without admission policies and quotas.`];
 }
 
-function describeSync(tools: string, plan: Plan, { syncers, removals }: KindSync, isBlocked: boolean): string {
+function describeSync(tools: string, plan: Plan, { syncers, removals, absent }: KindSync, isBlocked: boolean): string {
   const isSame =
     removals.length === 0 &&
     changesOf(plan).every(({ action, target }) => action === "unchanged" || !syncers.has(target.key));
   if (isBlocked) return `Do not commit this yet: ${tools} would apply the kinds although the plan is refused.`;
+  if (isSame && absent.some(({ isWarning }) => isWarning))
+    return `The kinds of the input are unchanged, but a sync by ${tools} may delete those that it lacks.`;
   return isSame
     ? `A sync by ${tools} would change nothing in these kinds.`
-    : `${tools} will apply the kinds once you commit the output of slipway synth.`;
+    : `If you commit the output of slipway synth, ${tools} will apply the kinds regardless of any warning.`;
 }

@@ -3,6 +3,8 @@ import { estimatingDryRuns, readDefinition } from "@slipway/deploy/engine";
 import {
   ApiStatusError,
   builtInScope,
+  failure,
+  formatReference,
   type GroupVersionKind,
   type KubeClient,
   type KubernetesObject,
@@ -56,9 +58,12 @@ export function reviewerOf(cluster: KubeClient, signal: AbortSignal): Reviewer {
     <Result>(options: { readonly dryRun?: boolean | undefined } | undefined, estimate: () => Promise<Result>) =>
     (error: unknown): Promise<Result> =>
       options?.dryRun === true && lacksRight(error) ? estimate() : Promise.reject(error);
+  // A preview patches a claim that grows, and deletes a child that is recreated. Nothing local can judge either, so both pass.
   const unchanged = async (ref: ObjectRef): Promise<KubernetesObject> => {
+    const live = await reader.get(ref, { signal });
+    if (live === undefined) throw new ApiStatusError(failure("NotFound", `${formatReference(ref)} not found`));
     noteUnasked(ref);
-    return (await reader.get(ref, { signal })) as KubernetesObject; // the plan has just read it
+    return live;
   };
   const client: KubeClient = {
     ...estimatingDryRuns(reader, lacksRight, () => {}, judge),

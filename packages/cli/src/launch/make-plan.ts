@@ -40,8 +40,10 @@ export function readerOf(paths: readonly string[], flags: PlanFlags, cluster: Cl
 
 /** What takes the place of the user's own apply in a plan that is only shown. */
 interface StandIn {
-  /** Previews the kinds, as far as the user may read. */
+  /** Previews the kinds. */
   readonly client: KubeClient;
+  /** Whether an instance that needs an object which the user may not read is left out, instead of failing the plan. */
+  readonly skipsUnreadable: boolean;
   readonly createPlan: typeof createPlan;
 }
 
@@ -54,7 +56,7 @@ export async function makePlan(
   host: CliHost,
   standIn?: StandIn,
 ): Promise<Planned> {
-  const kinds = await previewKinds(compiled, standIn?.client ?? client, host, standIn !== undefined);
+  const kinds = await previewKinds(compiled, standIn?.client ?? client, host, standIn?.skipsUnreadable ?? false);
   const plan = await (standIn?.createPlan ?? createPlan)(compiled, client, {
     ...options,
     adoptsFrom: kinds?.adoptsFrom,

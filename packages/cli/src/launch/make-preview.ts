@@ -26,18 +26,22 @@ export async function makePreview(
     .filter(isJsonObject)
     .some(isKindDefinition);
   const reviewer = reviewerOf(cluster.client, host.interrupted);
+  // The note on a kind that the input lacks says for itself that its instances could not be counted.
+  const finder = { ...reviewer.client, listMetadata: cluster.client.listMetadata };
   // A saved plan and an adoption are meant for apply.
-  const sync =
+  const found =
     hasKinds && flags.out === undefined && !flags.adopt && !flags.onlyAdopts
-      ? await (await import("@slipway/kinds/controller")).findSync(compiled, reviewer.client, host.interrupted)
+      ? await (await import("@slipway/kinds/controller")).findSync(compiled, finder, host.interrupted)
       : undefined;
-  if (sync === undefined && !(hasKinds && flags.estimates)) return makePlan(compiled, cluster, options, flags, host);
+  if (found === undefined && !(hasKinds && flags.estimates)) return makePlan(compiled, cluster, options, flags, host);
 
   // Nobody expects single modules to have all the kinds of a sync.
   const hasFolder = paths.some((path) => statSync(resolve(host.cwd, path), { throwIfNoEntry: false })?.isDirectory());
+  const sync = found && (hasFolder ? found : { ...found, absent: [] });
   const planned = await makePlan(sync?.compiled ?? compiled, cluster, options, flags, host, {
     client: reviewer.client,
-    createPlan: sync ? planningSync(hasFolder ? sync : { ...sync, absent: [] }, reviewer) : createPlan,
+    skipsUnreadable: true,
+    createPlan: sync ? planningSync(sync, reviewer) : createPlan,
   });
   const { plan, section, isBlocked } = planned;
   return { ...planned, section: section && withReview(section, plan, { reviewer, sync, isBlocked }) };

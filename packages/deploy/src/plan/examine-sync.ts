@@ -1,7 +1,7 @@
 /** Finds out what Flux or Argo CD would do to an object. Both take every field that they apply, whoever holds it. */
 import { ApiStatusError, type KubeClient, type KubernetesObject, type ObjectKey } from "@slipway/objects";
 import { appliedBy } from "@slipway/objects/facts";
-import { ignoreMark, type Syncer } from "../inventory/owners.ts";
+import type { Syncer } from "../inventory/owners.ts";
 import type { Change } from "../model/change.ts";
 import { compareStates } from "../model/compare.ts";
 import { predict } from "../model/predict.ts";
@@ -22,7 +22,7 @@ export async function examineSync(target: Target, context: ExamineContext): Prom
   const { client, manager, signal } = context;
   const live = await client.get(target.ref, { signal });
   if (live === undefined) return examineCreation(target, context);
-  const reason = ignoreMark(live);
+  const reason = manager === "kustomize-controller" ? fluxSkipMark(live, target.body) : undefined;
   if (reason !== undefined) return { action: "unchanged", target, live, reason };
   const body = withMarksOf(live, target.body);
   // A dry run would leave the fields of a client-side apply, which the tool removes.
@@ -38,6 +38,16 @@ export async function examineSync(target: Target, context: ExamineContext): Prom
   return differences.length === 0
     ? { action: "unchanged", target, live }
     : { action: "change", target, live, differences, body, force: true, left: [] };
+}
+
+/** The label or annotation for which Flux leaves an existing object as it is. Argo CD heeds none of them. */
+function fluxSkipMark(live: KubernetesObject, body: KubernetesObject): string | undefined {
+  const { labels, annotations } = withMarksOf(live, body).metadata;
+  return [...Object.entries(annotations ?? {}), ...Object.entries(labels ?? {})]
+    .map(([key, value]) => `${key}: ${value}`)
+    .find((mark) =>
+      /^kustomize\.toolkit\.fluxcd\.io\/(?:reconcile: disabled|ssa: (?:Ignore|IfNotPresent))$/i.test(mark),
+    );
 }
 
 /** The labels and annotations that `synth` may write on the objects of a kind. */

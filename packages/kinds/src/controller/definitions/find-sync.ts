@@ -15,9 +15,10 @@ import { keyOf } from "@slipway/objects/facts";
 import { definitionOfRight, rbacObjects } from "../../author/rbac.ts";
 import { withSyncOptions } from "../../definition/argo-cd.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
+import { countInstances } from "../../definition/names.ts";
 import { publicationOf } from "../../definition/publication.ts";
 import { accounts } from "../../definition/rights-finalizer.ts";
-import { isKindDefinition } from "../../operations/definitions.ts";
+import { instanceKindOf, isKindDefinition } from "../../operations/definitions.ts";
 import { withoutPodRight } from "../../operations/pod-right.ts";
 import { nameOf } from "../../rollout-model/links.ts";
 import { ifForbidden } from "../instances/cluster/faults.ts";
@@ -58,8 +59,9 @@ export async function findSync(
   });
   const present = live.filter((each) => byKind.has(nameOf(each)));
   const removals = await Promise.all(present.map((each) => findDroppedRights(each, syncers, client, signal)));
-  const absent = live.filter((each) => !names.includes(nameOf(each))).flatMap((each) => noteAbsence(each, present));
-  return { compiled: committed, syncers, removals: removals.flat(), absent };
+  const lacking = live.filter((each) => !names.includes(nameOf(each)));
+  const absent = await Promise.all(lacking.map((each) => noteAbsence(each, present, client, signal)));
+  return { compiled: committed, syncers, removals: removals.flat(), absent: absent.flat() };
 }
 
 function objectOf({ value }: Compiled): KubernetesObject | undefined {
@@ -115,13 +117,39 @@ async function findDroppedRights(
   });
 }
 
-/** One sync may apply several folders. Only a kind that was built with one of the input is known to have left this one. */
-function noteAbsence(absent: KindDefinition, present: readonly KindDefinition[]): readonly Note[] {
+/**
+ * One sync may apply several folders, and one commit may remove a kind with its instances, so this blocks nothing. It warns if the kind
+ * may have instances, or was built with one of the input and so is known to have left this folder.
+ */
+async function noteAbsence(
+  absent: KindDefinition,
+  present: readonly KindDefinition[],
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<readonly Note[]> {
   const tool = syncerOf(absent)?.name;
   const siblings = present.filter((each) => syncerOf(each)?.name === tool);
   if (tool === undefined || siblings.length === 0 || absent.metadata.deletionTimestamp !== undefined) return [];
   const hasLeft = siblings.some((each) => nameOf(absent) in (publicationOf(each)?.with ?? {}));
+  const count = await countInstancesOf(absent, client, signal);
   const fact = hasLeft ? "it was built with these kinds" : `${tool} applies it too`;
-  const text = `${fact}, but the input lacks it. If it leaves Git, a sync that prunes deletes it with its last instance`;
-  return [{ object: formatReference(refOf(absent)), text, ...(hasLeft && { isWarning: true, topic: "Data" }) }];
+  const use = count === undefined ? "You may not list its instances" : `It has ${countInstances(count)}`;
+  const text = `${fact}, but the input lacks it. ${use}. If it leaves Git, a sync that prunes deletes it with its last instance`;
+  const isWarning = hasLeft || count !== 0;
+  return [{ object: formatReference(refOf(absent)), text, ...(isWarning && { isWarning, topic: "Data" }) }];
+}
+
+/** Resolves to `undefined` without the right to list them. */
+async function countInstancesOf(
+  definition: KindDefinition,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  return client
+    .listMetadata(await instanceKindOf(definition, client, signal), { signal })
+    .then(
+      ({ items }) => items.length,
+      (error: unknown) => (isKindAbsent(error) ? 0 : Promise.reject(error)),
+    )
+    .catch(ifForbidden(() => undefined));
 }
