@@ -28,7 +28,7 @@ export async function goBuild(program: Program, output: string, options: GoBuild
   signal.throwIfAborted();
   const child = spawn("go", ["build", "-v", ...program.buildFlags, "-o", output, program.package], {
     cwd: program.folder,
-    env: buildEnvironment(options.env),
+    env: { ...buildEnvironment(options.env), ...program.goEnv },
     stdio: ["ignore", "ignore", "pipe"],
     signal,
   });

@@ -9,6 +9,9 @@ export { ensureDebianPackages } from "./debian-packages.ts";
 export { ensureCondaPackages, isOnPath, unpackOnce } from "./downloads.ts";
 export { hasOnlyLoopback } from "./egress.ts";
 export { MachineLacksError, ModuleRefusedError, TestbedError } from "./errors.ts";
+export { attachArgoCd, ensureRedis } from "./gitops/argo-cd.ts";
+export { attachKustomizeController } from "./gitops/flux.ts";
+export { serveGit } from "./gitops/git-server.ts";
 export { ensureRelease, ensureSlipwayImage, ensureWorkloadImages, images } from "./images/images.ts";
 export { network } from "./node/network.ts";
 export type { RealNode } from "./node/node.ts";
@@ -24,7 +27,7 @@ export {
   attachCertManager,
   attachControllerManager,
   attachFlux,
-  attachKustomizeController,
+  moduleFolder,
   startEtcd,
 } from "./standalone.ts";
 export type { ProgramExit, RunningProgram } from "./supervisor.ts";

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { TestbedError } from "./errors.ts";
 
 export type ProgramName =
+  | "argo-cd"
   | "cel"
   | "cert-manager"
   | "client-go"
@@ -86,6 +87,13 @@ const recipes: Readonly<Record<ProgramName, Recipe>> = {
     isExtra: true,
   },
   "kustomize-controller": flux("kustomize-controller"),
+  "argo-cd": {
+    folder: "argo-cd",
+    module: "github.com/argoproj/argo-cd/v3",
+    package: "slipway.dev/testbed/argo-cd",
+    sources: ["main.go"],
+    isExtra: true,
+  },
   "cloudnative-pg": cloudNativePg("cloudnative-pg"),
   "plugin-barman-cloud": cloudNativePg("plugin-barman-cloud"),
   velero: velero("velero", "cmd/velero"),
@@ -152,6 +160,8 @@ export interface Program {
   readonly module: string;
   readonly package: string;
   readonly buildFlags: readonly string[];
+  /** What every `go` command for this program needs. If go.mod names a toolchain, Go takes that one from the module proxy. */
+  readonly goEnv: Readonly<Record<string, string>>;
   /** Folder below the cache: another version, recipe or platform is another folder. */
   readonly cacheName: string;
 }
@@ -173,6 +183,7 @@ export async function readProgram(name: ProgramName, platform: string): Promise<
   if (version === undefined)
     throw new TestbedError(`${join(folder, "go.mod")}: ${recipe.module} is not required there.`);
   const buildFlags = flagsOf(recipe, version);
+  const toolchain = /^toolchain (\S+)$/m.exec(goMod.toString("utf8"))?.[1];
   const hash = createHash("sha256");
   for (const part of [goMod, goSum, recipe.package, ...buildFlags, ...sources]) hash.update(part).update("\0");
   return {
@@ -182,6 +193,7 @@ export async function readProgram(name: ProgramName, platform: string): Promise<
     module: recipe.module,
     package: recipe.package,
     buildFlags,
+    goEnv: toolchain === undefined ? {} : { GOTOOLCHAIN: toolchain },
     cacheName: `${platform}-${name}-${version}-${hash.digest("hex").slice(0, 12)}`,
   };
 }

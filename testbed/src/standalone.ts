@@ -3,8 +3,7 @@ import { join } from "node:path";
 import { poll } from "./api-client.ts";
 import { kubectlRunner, retryIfPortTaken, startFlux } from "./cluster.ts";
 import { makeFolders } from "./cluster-files.ts";
-import { controllerFlags, flags } from "./command-lines.ts";
-import { sourceDefinitions } from "./definitions.ts";
+import { flags } from "./command-lines.ts";
 import { hasOnlyLoopback } from "./egress.ts";
 import { TestbedError } from "./errors.ts";
 import { findFreePorts } from "./ports.ts";
@@ -15,7 +14,7 @@ import { isHealthy, Start } from "./start.ts";
 import { type RunningProgram, Supervisor } from "./supervisor.ts";
 
 /** Programs of the testbed that run without its kube-apiserver. They end when disposed, or with this process. */
-interface Standalone extends AsyncDisposable {
+export interface Standalone extends AsyncDisposable {
   readonly programs: readonly RunningProgram[];
   readLog(name: ProgramName): Promise<string>;
 }
@@ -71,26 +70,8 @@ export function attachCertManager(kubeconfig: string): Promise<Standalone> {
   });
 }
 
-/**
- * Starts Flux's kustomize-controller without source-controller: the caller serves each artifact, and names it in a source's status.
- *
- * @throws {TestbedError} when this process has another network than loopback.
- */
-export function attachKustomizeController(kubeconfig: string): Promise<Standalone> {
-  const name = "kustomize-controller";
-  return superviseIsolated(name, async (start) => {
-    const sources = join(start.folders.runtime, "sources.json");
-    await writeFile(sources, JSON.stringify({ apiVersion: "v1", kind: "List", items: sourceDefinitions }));
-    await installDefinitions(start, kubeconfig, sources);
-    await installDefinitions(start, kubeconfig, join(await moduleFolder(name), "config", "crd", "bases"));
-    const [health = 0] = await findFreePorts(1);
-    const settings = { ...controllerFlags(health), "no-remote-bases": "true", "requeue-dependency": "1s" };
-    await start.program(name, flags(settings), { KUBECONFIG: kubeconfig, TMPDIR: start.folders.runtime });
-    await start.ready(name, (signal) => poll(() => isHealthy(health), signal));
-  });
-}
-
-async function superviseIsolated(name: ProgramName, launch: Launch): Promise<Standalone> {
+/** @throws {TestbedError} when this process has another network than loopback. */
+export async function superviseIsolated(name: ProgramName, launch: Launch): Promise<Standalone> {
   if (!hasOnlyLoopback()) {
     throw new TestbedError(
       `${name} runs only where loopback is the only network. On Linux, use \`npm run test:long -- ${name}\`.`,
@@ -99,16 +80,16 @@ async function superviseIsolated(name: ProgramName, launch: Launch): Promise<Sta
   return supervise(["kubectl", name], launch);
 }
 
-/** Where Go keeps the source of a program's module. */
-async function moduleFolder(name: ProgramName): Promise<string> {
-  const { folder, module } = await readProgram(name, `${process.platform}-${process.arch}`);
+/** Where Go keeps the source of a program's module. It is downloaded if it is missing. */
+export async function moduleFolder(name: ProgramName, signal?: AbortSignal): Promise<string> {
+  const { folder, module, goEnv } = await readProgram(name, `${process.platform}-${process.arch}`);
   const downloaded: { Dir: string } = JSON.parse(
-    await runProgram("go", ["-C", folder, "mod", "download", "-json", module]),
+    await runProgram("go", ["-C", folder, "mod", "download", "-json", module], { env: goEnv, signal }),
   );
   return downloaded.Dir;
 }
 
-async function installDefinitions(start: Start, kubeconfig: string, path: string): Promise<void> {
+export async function installDefinitions(start: Start, kubeconfig: string, path: string): Promise<void> {
   const run = kubectlRunner(start.paths.kubectl, { kubeconfig, runtime: start.folders.runtime });
   await run(["apply", "--server-side", "-f", path]);
   await run(["wait", "--for=condition=Established", "-f", path]);

@@ -67,8 +67,8 @@ export function isSocketHealthy(socketPath: string): Promise<boolean> {
   return answersOk({ socketPath, path: "/health" });
 }
 
-export function isHealthy(port: number): Promise<boolean> {
-  return answersOk({ host: "127.0.0.1", port, path: "/readyz" });
+export function isHealthy(port: number, path = "/readyz"): Promise<boolean> {
+  return answersOk({ host: "127.0.0.1", port, path });
 }
 
 function answersOk(address: RequestOptions): Promise<boolean> {
