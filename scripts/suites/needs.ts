@@ -6,10 +6,12 @@ import {
   ensureKubernetes,
   ensureNodePrograms,
   ensurePrograms,
+  ensureRedis,
   ensureSlipwayImage,
   ensureTarball,
   isOnPath,
   MachineLacksError,
+  moduleFolder,
   type ProgramName,
   runProgram,
   veleroPrograms,
@@ -90,13 +92,14 @@ const setUps = {
   "go-clients": building("cel", "client-go", "go-operator", "ssa-order"),
   flux: building("source-controller", "helm-controller"),
   conformance: building("conformance", "conformance-webhook", "kubectl"),
-  "cert-manager": buildingOperator("cert-manager", "github.com/cert-manager/cert-manager"),
+  "cert-manager": buildingOperator("cert-manager"),
   "cloudnative-pg": providingNothing(async (signal) => {
     await building("cloudnative-pg", "plugin-barman-cloud")(signal);
     await ensureCloudNativePgImages(signal);
   }),
   velero: building(...veleroPrograms),
-  "kustomize-controller": buildingOperator("kustomize-controller", "github.com/fluxcd/kustomize-controller"),
+  "kustomize-controller": buildingOperator("kustomize-controller"),
+  "argo-cd": providingNothing((signal) => Promise.all([buildingOperator("argo-cd")(signal), ensureRedis(signal)])),
 } satisfies Record<string, SetUp>;
 
 export type Need = keyof typeof setUps;
@@ -143,11 +146,11 @@ function building(...names: readonly ProgramName[]): SetUp {
   };
 }
 
-/** The test reads the operator's CRDs from its module, where it can download nothing. */
-function buildingOperator(name: ProgramName, module: string): SetUp {
+/** The test reads an operator's CRDs from its module, where it can download nothing. */
+function buildingOperator(name: ProgramName): SetUp {
   return providingNothing(async (signal) => {
     await building(name)(signal);
-    await runProgram("go", ["-C", join(root, "testbed/programs", name), "mod", "download", module], { signal });
+    await moduleFolder(name, signal);
   });
 }
 

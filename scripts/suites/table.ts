@@ -336,15 +336,13 @@ const slow: readonly Row[] = [
     }),
     { name: "real-clusters", minutes: 4, files: cluster("clusters"), ...onCluster },
     { name: "chart-upgrades", minutes: 8, files: cluster("chart-upgrades"), ...onNewest },
-    ...(["cert-manager", "kustomize-controller"] as const).map(
-      (name): Row => ({
-        name,
-        minutes: 3,
-        files: [`tests/kinds/${name}.cluster.ts`],
-        ...onCluster,
-        needs: ["only-loopback", ...onCluster.needs, name],
-      }),
-    ),
+    {
+      name: "cert-manager",
+      minutes: 3,
+      files: ["tests/kinds/cert-manager.cluster.ts"],
+      ...onCluster,
+      needs: ["only-loopback", ...onCluster.needs, "cert-manager"],
+    },
   ]),
 
   // The starter platform is in the package cli.
@@ -364,6 +362,15 @@ const slow: readonly Row[] = [
         ...onCluster,
         needs: [...onCluster.needs, "tarball"],
       },
+      ...(["kustomize-controller", "argo-cd"] as const).map(
+        (name): Row => ({
+          name,
+          minutes: 15,
+          files: [`tests/gitops/${name}.cluster.ts`],
+          ...onCluster,
+          needs: ["only-loopback", ...onCluster.needs, name],
+        }),
+      ),
       { name: "node", minutes: 10, files: pods("node", "readme", "rollout"), ...onPods },
       {
         name: "starter",
@@ -377,14 +384,14 @@ const slow: readonly Row[] = [
       { name: "tenants", minutes: 10, files: pods("tenants"), ...onPods },
       { name: "year-releases", minutes: 15, files: pods("year-releases"), ...onPods },
       { name: "drains", minutes: 12, files: pods("drains"), ...onPods },
-      ...["bad", "harmless"].map(
-        (sort): Row => ({
-          name: `${sort}-releases`,
-          minutes: 15,
-          files: pods("releases"),
-          args: ["-t", `${sort} releases`],
-          ...onPods,
-        }),
+      ...Object.entries({
+        "bad-releases-1": "bad-[1-7] ",
+        "bad-releases-2": "bad-([89]|1\\d) ",
+        "blind-releases-1": "blind-[1-7] ",
+        "blind-releases-2": "blind-([89]|10) ",
+        "harmless-releases": "harmless releases",
+      }).map(
+        ([name, titles]): Row => ({ name, minutes: 15, files: pods("releases"), args: ["-t", titles], ...onPods }),
       ),
       { name: "lost-nodes", minutes: 10, files: pods("nodes", "lost-nodes"), ...onPods },
       {

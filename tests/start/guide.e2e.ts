@@ -51,7 +51,8 @@ const guides = (await readdir(join(repository, "docs/guide")))
   .filter((name) => name !== "offer-a-chart.md") // every step needs helm: see tests/cluster/flux.cluster.ts
   .filter((name) => !["deploy-a-chart.md", "take-over-an-application.md"].includes(name)) // likewise: see inputs.e2e.ts
   .filter((name) => name !== "upgrade-a-chart.md") // see tests/pods/chart-guide.pods.ts
-  .filter((name) => !["back-up-and-restore.md", "publish-with-gitops.md"].includes(name)) // they start from a kind: see kind-operations.e2e.ts
+  .filter((name) => name !== "back-up-and-restore.md") // it starts from a kind: see kind-operations.e2e.ts
+  .filter((name) => name !== "publish-with-gitops.md") // see tests/gitops
   .sort();
 
 describe.for(guides)("docs/guide/%s", (guide) => {

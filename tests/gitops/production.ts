@@ -1,0 +1,139 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { hostWithTimers, runSimulatedNode } from "@slipway/apiserver/controllers";
+import { connect } from "@slipway/deploy/node";
+import { conditionOf, textAt } from "@slipway/objects";
+import { expect, vi } from "vitest";
+import { type RealCluster, runProgram, serveGit, startRealCluster } from "../../testbed/src/index.ts";
+import type { Live } from "../kinds/live.ts";
+import { bin, Repository } from "./repository.ts";
+import type { Folder, Tool, Verdict } from "./tool.ts";
+
+export const patience = { timeout: 600_000, interval: 2_000 };
+
+/** A real control plane with simulated pods, Slipway's controller under its own account, a GitOps tool and a Git server. */
+export class Production {
+  readonly cluster: RealCluster;
+  readonly repository: Repository;
+  readonly #tool: Tool;
+  readonly #home: string;
+
+  private constructor(cluster: RealCluster, repository: Repository, tool: Tool, home: string) {
+    this.cluster = cluster;
+    this.repository = repository;
+    this.#tool = tool;
+    this.#home = home;
+  }
+
+  /** @param toClose Gets all that is started, to be disposed of from its end. */
+  static async start(tool: Tool, toClose: AsyncDisposable[]): Promise<Production> {
+    const home = await mkdtemp(join(tmpdir(), "slipway-gitops-"));
+    toClose.push({ [Symbol.asyncDispose]: () => rm(home, { recursive: true }) });
+    const cluster = await startRealCluster();
+    toClose.push(cluster);
+    const { kubeconfig } = cluster;
+    await cluster.run([
+      "config",
+      "rename-context",
+      (await cluster.run(["config", "current-context"])).trim(),
+      "production",
+    ]);
+
+    const client = await connect({ kubeconfig, env: {} });
+    const host = hostWithTimers({ now: () => new Date(), logError: () => {} });
+    toClose.push(client, runSimulatedNode({ client, host, startMs: 50 }));
+    const stop = new AbortController();
+    const args = [bin, "controller", "--port=0", `--kubeconfig=${kubeconfig}`];
+    const ended = runProgram(process.execPath, args, { signal: stop.signal });
+    toClose.push({ [Symbol.asyncDispose]: async () => stop.abort() });
+    const leases = () => cluster.run(["get", "leases", "--namespace=slipway-kinds", "-o=name"]);
+    await Promise.race([ended, vi.waitUntil(leases, patience)]);
+
+    await runProgram("git", ["init", "--bare", "--initial-branch=main", join(home, "platform.git")]);
+    const git = await serveGit(home);
+    toClose.push(git, await tool.attach(cluster));
+    return new Production(cluster, new Repository(home, git.url, kubeconfig, tool.otherSection), tool, home);
+  }
+
+  notify(): Promise<unknown> {
+    return this.#tool.notify(this.cluster, this.repository);
+  }
+
+  async list(resources: string, ...flags: string[]): Promise<Live[]> {
+    return JSON.parse(await this.cluster.run(["get", resources, "--all-namespaces", "-o=json", ...flags])).items;
+  }
+
+  async get(object: string, namespace = "default"): Promise<Live | undefined> {
+    const text = await this.cluster.run(["get", object, "--namespace", namespace, "--ignore-not-found", "-o=json"]);
+    return text === "" ? undefined : JSON.parse(text);
+  }
+
+  definition(plural: string): Promise<Live | undefined> {
+    return this.get(`kinddefinition/${plural}.platform.example`);
+  }
+
+  /** Waits for a definition's reason, or for that of the gate at which it is Ready. */
+  async reach(plural: string, reason: string): Promise<string> {
+    let message = "";
+    const look = async () => {
+      const found = await this.definition(plural);
+      const ready = conditionOf(found, "Ready");
+      message = textAt(ready, "message");
+      const isCurrent = found?.status?.observedGeneration === found?.metadata.generation;
+      const gate = ready?.status === "True" ? found?.status?.rollout?.gate : undefined;
+      return { reason: isCurrent && (gate ?? ready)?.reason, message };
+    };
+    await expect.poll(look, patience).toEqual({ reason, message: expect.any(String) });
+    return message;
+  }
+
+  /** Waits until the tool says this of a folder at the last commit, and returns its message. */
+  async shows(folder: Folder, state: Verdict["state"]): Promise<string> {
+    const commit = await this.repository.head();
+    let message = "";
+    const look = async () => {
+      const verdict = await this.#tool.verdict(this.cluster, folder);
+      message = verdict.message;
+      return verdict;
+    };
+    await this.notify();
+    await expect.poll(look, patience).toEqual({ commit, state, message: expect.any(String) });
+    return message;
+  }
+
+  /** Waits until the tool has applied the last commit's definitions, whatever it says of their health. */
+  async hasKinds(): Promise<void> {
+    const digestsIn = (text: string) => (text.match(/"digest":"\w+"/g) ?? []).sort();
+    const wanted = digestsIn(await this.repository.run("grep -rh 'slipway/release:' clusters/production/kinds"));
+    const look = async () =>
+      digestsIn(await this.cluster.run(["get", "kinddefinitions", "-o=jsonpath={..annotations.slipway/release}"]));
+    await this.notify();
+    await expect.poll(look, patience).toEqual(wanted);
+  }
+
+  /** Changes a field that Git has, and waits until the tool has applied the object again. */
+  async heal(folder: Folder, object: string, namespace: string, drift: object): Promise<void> {
+    const before = await this.get(object, namespace);
+    await this.cluster.run(["patch", object, "-n", namespace, "--type=merge", "-p", JSON.stringify({ spec: drift })]);
+    await this.#tool.resync(this.cluster, folder);
+    await expect
+      .poll(() => this.get(object, namespace), patience)
+      .toMatchObject({
+        metadata: { generation: (before?.metadata.generation ?? 0) + 2 },
+        spec: before?.spec,
+      });
+  }
+
+  /** Resolves to the environment of a terminal that has only this account's token. */
+  async loginAs(account: string): Promise<Record<string, string>> {
+    const token = (await this.cluster.run(["create", "token", account, "--duration=2h"])).trim();
+    const config = JSON.parse(await this.cluster.run(["config", "view", "--flatten", "--minify", "-o=json"]));
+    const KUBECONFIG = join(this.#home, account);
+    await writeFile(
+      KUBECONFIG,
+      JSON.stringify({ ...config, users: [{ name: config.users[0].name, user: { token } }] }),
+    );
+    return { KUBECONFIG };
+  }
+}

@@ -1,0 +1,327 @@
+/** Follows docs/guide/publish-with-gitops.md with the starter platform and 200 instances. Each test goes on from the one before it. */
+import { conditionOf, formatYamlStream, type JsonObject } from "@slipway/objects";
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { Production, patience } from "./production.ts";
+import type { Repository } from "./repository.ts";
+import type { Tool } from "./tool.ts";
+
+const timeout = 900_000;
+const [site, webApp] = ["kinds/site.ts", "kinds/web-app.ts"];
+const synth = "slipway synth kinds --env production -o clusters/production/kinds";
+const push = 'git add --all && git commit -m "Change it" && git push';
+const fileOf = (name: string) => `clusters/production/instances/${name}.yaml`;
+const image = "nginx:1.29";
+
+const instance = (kind: string, namespace: string, name: string, spec: JsonObject = { image, replicas: 1 }) => ({
+  ...{ apiVersion: "platform.example/v1", kind, metadata: { name, namespace }, spec },
+});
+
+/** Paying tenants have these. Two Sites, three WebApps and two Caches are internal, which makes 200 instances. */
+const [sites, pages] = [18, 175];
+
+function writeTenants(repository: Repository): void {
+  const write = (name: string, tier: string, pageNumbers: readonly number[]) => {
+    const objects = [
+      { apiVersion: "v1", kind: "Namespace", metadata: { name, labels: { tier } } },
+      instance("Site", name, "shop", { image, replicas: 1, migrate: ["true"] }),
+      ...pageNumbers.map((number) => instance("WebApp", name, `page-${number}`)),
+    ];
+    repository.write(fileOf(name), formatYamlStream(objects));
+  };
+  write("staff", "internal", [0, 1, 2]);
+  for (let tenant = 0; tenant < sites; tenant++)
+    write(
+      `tenant-${tenant}`,
+      "paying",
+      [...Array(pages).keys()].filter((number) => number % sites === tenant),
+    );
+  repository.write(fileOf("caches"), formatYamlStream(["a", "b"].map((name) => instance("Cache", "staff", name, {}))));
+}
+
+/** What runs once the first release is complete, and tenants have ordered further WebApps. */
+const released = (ordered: number) => ({ two: pages + 3 + ordered, "two+two": sites + 2 });
+
+export function gitOpsScenes(tool: Tool): void {
+  const toClose: AsyncDisposable[] = [];
+  let production: Production;
+  let repository: Repository;
+  let inCi: Record<string, string>;
+  let hasFailed = false;
+
+  beforeAll(async () => {
+    production = await Production.start(tool, toClose);
+    repository = production.repository;
+  });
+  afterAll(async () => {
+    for (const each of toClose.reverse()) await each[Symbol.asyncDispose]();
+  });
+  beforeEach(({ skip, onTestFailed }) => {
+    skip(hasFailed, "an earlier step has failed");
+    onTestFailed(() => {
+      hasFailed = true;
+    });
+  });
+
+  /** Changes the pods of all WebApps, and what each Site asks of its WebApp. */
+  function changeBoth(from: string, to: string): void {
+    repository.edit(webApp, `release: "${from}"`, `release: "${to}"`);
+    repository.edit(site, `"SITE", "${from}"`, `"SITE", "${to}"`);
+  }
+
+  /** The pods stay ready, but no WebApp passes its verification. */
+  function breakBoth(to: string): void {
+    changeBoth("two", to);
+    const failing = '{ annotations: { "slipway/failure": "CrashLoopBackOff" } }';
+    const spec = `{ ...request, backoffLimit: 0, template: { ...request.template, metadata: ${failing} } }`;
+    repository.edit(webApp, "spec: request }", `spec: ${spec} }`);
+  }
+
+  async function release(): Promise<void> {
+    await repository.follow("Change the platform");
+    await production.hasKinds();
+  }
+
+  async function revert(): Promise<void> {
+    await repository.follow("git revert");
+    await production.hasKinds();
+  }
+
+  /** Counts the Deployments by the code of WebApp that they have, and by that of Site. */
+  async function running(): Promise<Record<string, number>> {
+    const counts: Record<string, number> = {};
+    for (const { spec } of await production.list("deployments")) {
+      const ofSite = spec.template.spec.containers[0].env?.[0]?.value;
+      const key = [spec.template.metadata.annotations.release, ...(ofSite ? [ofSite] : [])].join("+");
+      counts[key] = (counts[key] ?? 0) + 1;
+    }
+    return counts;
+  }
+
+  const treesWith = async (version: string) =>
+    Object.entries(await running()).reduce((sum, [key, count]) => sum + (key.includes(version) ? count : 0), 0);
+
+  /** A tenant commits a WebApp, which has to get its children. */
+  async function tenantCommits(name: string): Promise<void> {
+    repository.write(fileOf(name), formatYamlStream([instance("WebApp", "tenant-1", name)]));
+    await repository.run(push);
+    await production.notify();
+    await expect.poll(() => production.get(`deployment/${name}`, "tenant-1"), patience).toBeDefined();
+  }
+
+  async function healDefinitions(): Promise<void> {
+    for (const plural of ["sites", "webapps"]) {
+      const drift = { rollout: { minReadySeconds: 2 } };
+      await production.heal("kinds", `kinddefinition/${plural}.platform.example`, "default", drift);
+    }
+  }
+
+  async function expectRest(): Promise<void> {
+    for (const plural of ["sites", "webapps"]) await production.reach(plural, "Ready");
+    await production.shows("kinds", "healthy");
+    await production.shows("instances", "healthy");
+  }
+
+  const uidsOf = async (resources: string) => (await production.list(resources)).map(({ metadata }) => metadata.uid);
+
+  test("the first sync publishes the kinds and 200 instances", { timeout }, async () => {
+    await repository.init();
+    await repository.run("sed -i 's/minReadySeconds: 30/minReadySeconds: 1/' kinds/*.ts");
+    repository.edit(
+      webApp,
+      "metadata: { labels }, spec",
+      'metadata: { labels, annotations: { release: "one" } }, spec',
+    );
+    repository.edit(site, "...webSettings, env,", '...webSettings, env: withVariable("SITE", "one", env),');
+    repository.copy(fileOf("shop"));
+    writeTenants(repository);
+    await repository.follow("Publish the platform");
+    // With a sync wave, Argo CD would wait for a pruned definition, and never sync the commit that restores it.
+    expect(await repository.run("cat clusters/production/kinds/*.yaml")).not.toContain("sync-wave");
+    await tool.connect(repository);
+    await production.notify();
+
+    await expectRest();
+    const ordered = async () =>
+      (await production.list("sites,webapps,caches")).filter(
+        (each) => !each.metadata.ownerReferences && conditionOf(each, "Ready")?.status === "True",
+      ).length;
+    await expect.poll(ordered, patience).toBe(sites + pages + 7);
+    expect(await running()).toEqual({ one: pages + 3, "one+one": sites + 2 });
+  });
+
+  test("a pull request is checked by an account that writes nothing and reads no Secrets", { timeout }, async () => {
+    repository.copy("ci/check.sh");
+    repository.copy("ci/role.yaml");
+    await repository.follow("ci/role.yaml");
+    await repository.run(push);
+    inCi = await production.loginAs("pull-requests");
+    expect(await repository.refused("kubectl get secrets -n shop", inCi)).toContain("Forbidden");
+    expect(await repository.run("sh ci/check.sh", inCi)).toContain("would change nothing");
+
+    changeBoth("one", "two");
+    expect(await repository.refused("sh ci/check.sh", inCi)).toContain("webapps.platform.example.k8s.yaml");
+    await repository.run(synth);
+    expect(await repository.run("sh ci/check.sh", inCi)).toContain("staff/page-0");
+    expect(await repository.refused("slipway apply kinds --env production --yes")).toMatch(/Flux|Argo CD/);
+
+    repository.edit(fileOf("staff"), "replicas: 1", "replicas: 100");
+    expect(await repository.refused("sh ci/check.sh", inCi)).toContain("spec.replicas");
+    await repository.run(`git checkout ${fileOf("staff")}`);
+  });
+
+  test("a tenant's commit arrives during a rollout, and so does a revert", { timeout }, async () => {
+    // No wave ends while no pod can start.
+    await production.cluster.run(["cordon", "simulated"]);
+    await release();
+    await production.reach("webapps", "RollingOut");
+    await production.shows("kinds", tool.stateDuringRollout);
+    await revert();
+    await production.reach("webapps", "Ready");
+
+    await revert();
+    await production.reach("webapps", "RollingOut");
+    await tenantCommits("in-rollout");
+    await production.reach("webapps", "RollingOut");
+    await production.cluster.run(["uncordon", "simulated"]);
+  });
+
+  test("two nested kinds are one release, whose pause and approval outlast self-healing", { timeout }, async () => {
+    for (const plural of ["sites", "webapps"]) await production.reach(plural, "Approval");
+    await production.shows("kinds", "healthy");
+    await tenantCommits("at-approval");
+    const waiting = { one: pages + 2, "one+one": sites, two: 3, "two+two": 2 };
+    expect(await running()).toEqual(waiting);
+
+    await repository.follow("kinds pause");
+    expect(await repository.follow("kinds approve")).toMatch(/approved/i);
+    await healDefinitions();
+    for (const plural of ["sites", "webapps"]) await production.reach(plural, "Paused");
+    await production.shows("kinds", "healthy");
+    expect(await running()).toEqual(waiting);
+
+    await repository.follow("kinds resume");
+    await expectRest();
+    expect(await running()).toEqual(released(2));
+  });
+
+  test("the pause of an instance outlasts self-healing", { timeout }, async () => {
+    const reason = async () => conditionOf(await production.get("site/shop", "shop"), "Ready")?.reason;
+    await repository.follow("slipway/paused=true");
+    await production.heal("instances", "site/shop", "shop", { image });
+    await expect.poll(reason, patience).toBe("Paused");
+    await repository.follow("slipway/paused-");
+    await expect.poll(reason, patience).toBe("Ready");
+  });
+
+  test("a commit that only removes a field from a definition is applied", { timeout }, async () => {
+    const hold = async () => (await production.definition("sites"))?.spec.rollout.hold;
+    repository.edit(site, "rollout: {", 'rollout: { hold: ["shop"],');
+    await release();
+    await expect.poll(hold, patience).toEqual(["shop"]);
+    await revert();
+    await expect.poll(hold, patience).toBeUndefined();
+  });
+
+  test("a bad commit reaches one tenant, the tool shows it, and a revert ends it", { timeout }, async () => {
+    breakBoth("bad");
+    await release();
+    const message = await production.reach("sites", "RolloutStopped");
+    expect(message).toContain("verify.request");
+    expect(await production.shows("kinds", "failed")).toContain(tool.showsMessage ? message : "KindDefinition/");
+    await tenantCommits("at-stop");
+    expect(await treesWith("bad")).toBe(1);
+
+    await repository.run("git revert --no-edit HEAD~ && git push");
+    await production.hasKinds();
+    await expectRest();
+    expect(await running()).toEqual(released(3));
+  });
+
+  test("an undo outlasts self-healing and tenants' commits, until the revert", { timeout }, async () => {
+    breakBoth("worse");
+    await release();
+    await production.reach("sites", "RolloutStopped");
+    expect(await treesWith("worse")).toBe(1);
+    await repository.follow("kinds undo");
+    await healDefinitions();
+    await tenantCommits("after-undo");
+    expect(await repository.refused("sh ci/check.sh", inCi)).toMatch(/withdrawn/i);
+    await production.shows("kinds", "failed");
+    for (const plural of ["sites", "webapps"]) await production.reach(plural, "Withdrawn");
+    expect(await running()).toEqual(released(4));
+
+    await repository.run("git revert --no-edit HEAD~ && git push");
+    await production.hasKinds();
+    await expectRest();
+    expect(await running()).toEqual(released(4));
+  });
+
+  test("the revert of a commit that added a resource has to keep its entry", { timeout }, async () => {
+    const allowConfigMaps = () => repository.edit(webApp, "creates: [", 'creates: ["configmaps",');
+    const added = async () => (await production.list("configmaps", "--selector=added")).length;
+    allowConfigMaps();
+    repository.edit(webApp, "{ type Container,", "{ ConfigMap, type Container,");
+    const child = 'new ConfigMap(chart, "added", { metadata: { name, labels: { added: "yes" } } });';
+    repository.edit(webApp, "new Service(", `${child} new Service(`);
+    await release();
+    await production.reach("webapps", "Approval");
+    expect(await added()).toBe(5);
+
+    await repository.run("git revert --no-commit HEAD");
+    expect(await repository.refused("sh ci/check.sh", inCi)).toContain("must stay in `creates`");
+    await repository.run("git revert --abort");
+    await revert();
+    expect(await production.reach("webapps", "NotAllowed")).toContain("configmaps");
+    await production.shows("kinds", "failed");
+    expect(await added()).toBe(5);
+
+    allowConfigMaps();
+    await release();
+    await expectRest();
+    await expect.poll(added, patience).toBe(0);
+  });
+
+  test("a mistaken prune of a kind and of a tenant loses no child, claim or password", { timeout }, async () => {
+    const password = async () => (await production.get("secret/shop-db", "shop"))?.data.PGPASSWORD;
+    const others = async () =>
+      (await production.list("deployments", "--field-selector=metadata.namespace!=shop")).map(
+        ({ metadata }) => `${metadata.uid} ${metadata.generation}`,
+      );
+    const kept = async () => [await uidsOf("persistentvolumeclaims"), await others(), await password()];
+    const before = await kept();
+    await repository.run(`git rm ${fileOf("shop")} clusters/production/kinds/webapps.* && ${push}`);
+    await production.notify();
+    await production.reach("webapps", "Deleting");
+    await expect.poll(() => production.get("site/shop", "shop"), patience).toBeUndefined();
+
+    await revert();
+    await tenantCommits("after-prune");
+    await production.reach("webapps", "Deleting");
+    await repository.run(`git rm ${fileOf("after-prune")} && ${push}`);
+    await production.shows("instances", "healthy");
+    await repository.follow("finalizers");
+    await expectRest();
+    await expect.poll(kept, patience).toEqual(before);
+  });
+
+  test("one commit removes a kind with its instances", { timeout }, async () => {
+    await repository.run(`git rm kinds/cache.ts ${fileOf("caches")}`);
+    await release();
+    await expectRest();
+    expect(await production.definition("caches")).toBeUndefined();
+    const left = () => repository.run("kubectl get clusterroles,serviceaccounts,statefulsets,caches -A -o name");
+    await expect.poll(left, patience).not.toMatch(/cache|statefulset.apps\/[ab]\b/);
+  });
+
+  test("deleting all at once leaves nothing Terminating", { timeout }, async () => {
+    await tool.disconnect(production.cluster);
+    await expect.poll(() => uidsOf("kinddefinitions,sites,webapps,databases,deployments"), patience).toEqual([]);
+    const namespaces = () => repository.run("kubectl get namespaces --no-headers");
+    await expect.poll(namespaces, patience).not.toContain("Terminating");
+    expect(await production.list("persistentvolumeclaims")).toHaveLength(2);
+  });
+
+  test("every block of the guide was used", () => {
+    expect([...repository.unused]).toEqual([]);
+  });
+}
