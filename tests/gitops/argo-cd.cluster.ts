@@ -1,6 +1,7 @@
-import { describe } from "vitest";
+import { describe, vi } from "vitest";
 import { attachArgoCd, hasOnlyLoopback, type RealCluster } from "../../testbed/src/index.ts";
 import type { Live } from "../kinds/live.ts";
+import { patience } from "./production.ts";
 import { gitOpsScenes } from "./scenes.ts";
 
 const kubectl = (cluster: RealCluster, ...args: string[]) => cluster.run(["--namespace=argocd", ...args]);
@@ -18,7 +19,16 @@ describe.runIf(hasOnlyLoopback())("the guide with Argo CD (needs `npm run test:l
       repository.copy("clusters/production/argo-cd.yaml");
       return repository.follow("argo-cd.yaml");
     },
-    notify: (cluster) => refresh(cluster, "--all"),
+    async notify(cluster, repository) {
+      const commit = await repository.head();
+      // A refresh that is under way removes the annotation of the next one too.
+      const hasSeen = async () => {
+        await refresh(cluster, "--all");
+        const seen = await kubectl(cluster, "get", "applications", "-o=jsonpath={.items[*].status.sync.revision}");
+        return seen === `${commit} ${commit}`;
+      };
+      await vi.waitUntil(hasSeen, patience);
+    },
     resync: refresh,
     async verdict(cluster, folder) {
       const { status = {} } = JSON.parse(await kubectl(cluster, "get", "application", folder, "-o=json"));

@@ -277,8 +277,10 @@ export function gitOpsScenes(tool: Tool): void {
 
     allowConfigMaps();
     await release();
-    await expectRest();
+    await production.reach("webapps", "Approval");
     await expect.poll(added, patience).toBe(0);
+    await repository.run("slipway kinds approve WebApp --release --env production --no-wait");
+    await expectRest();
   });
 
   test("a mistaken prune of a kind and of a tenant loses no child, claim or password", { timeout }, async () => {

@@ -129,7 +129,7 @@ const annotated = (key: string, value: string): string =>
 export const blindChanges: readonly Change[] = [
   {
     title: "The Service selects a label that no pod has",
-    says: "select no pod",
+    says: "matches no pod",
     edits: [[webApp, "selector: labels, ports", 'selector: { ...labels, tier: "web" }, ports']],
   },
   {
@@ -161,7 +161,7 @@ export const blindChanges: readonly Change[] = [
   },
   {
     title: "The database's claim template is renamed",
-    says: "volumeClaimTemplates",
+    says: "would unmount the claim",
     edits: [
       [database, '{ name: "data" }', '{ name: "pgdata" }'],
       [postgres, '{ name: "data",', '{ name: "pgdata",'],
