@@ -65,16 +65,20 @@ function findOwnLine(stack: string, ownClasses: ReadonlySet<string>): SourceLoca
 
 /** Parses `at name (file:///a/b.ts:3:5)` or `at /a/b.js:3:5`. Returns `undefined` for frames without a file. */
 function parseFrame(line: string): SourceLocation | undefined {
-  const match = /(?:\(|at )(?:async )?((?:file:\/\/)?[^()\s][^()]*?):(\d+):\d+\)?$/.exec(line);
+  const match = /^ *at .*? \((.+):(\d+):\d+\)$/.exec(line) ?? /^ *at (?:async )?(.+):(\d+):\d+$/.exec(line);
   if (match === null) return undefined;
   const [, file = "", number] = match;
-  if (file.startsWith("node:")) return undefined;
-  return { file: file.startsWith("file://") ? decodeURI(file.slice("file://".length)) : file, line: Number(number) };
+  if (file.startsWith("node:") || file.startsWith("eval at ")) return undefined;
+  return { file: pathOf(file), line: Number(number) };
+}
+
+function pathOf(file: string): string {
+  return file.startsWith("file://") ? decodeURIComponent(file.slice("file://".length)) : file;
 }
 
 /** Unknown in a bundled program, where library code cannot be distinguished from user code. */
-const ownFolder = /^file:\/\/(.*)\/[^/]*$/.exec(import.meta.url)?.[1];
+const ownFolder = /^(file:\/\/.*\/)[^/]*$/.exec(import.meta.url)?.[1];
 
 function isOfLibrary(file: string): boolean {
-  return file.includes("/node_modules/") || (ownFolder !== undefined && file.startsWith(`${ownFolder}/`));
+  return file.includes("/node_modules/") || (ownFolder !== undefined && file.startsWith(pathOf(ownFolder)));
 }

@@ -49,7 +49,7 @@ export function withoutGeneratedNames(message: string): string {
 export function parseFrames(stack: string): Frame[] {
   const frames: Frame[] = [];
   for (const text of stack.split("\n")) {
-    const match = /^\s+at (?:(.*) \()?((?:file:\/\/)?\/[^()]*):(\d+):(\d+)\)?$/.exec(text);
+    const match = /^\s+at (?!.*\(eval at )(?:(.*?) \()?((?:file:\/\/)?\/.*):(\d+):(\d+)\)?$/.exec(text);
     if (match === null) continue;
     const [, name = "", file = "", line, column] = match;
     frames.push({ name: cleanName(name), file: pathOf(file), line: Number(line), column: Number(column) });
