@@ -34,6 +34,8 @@ export interface RealClusterOptions extends StartOptions {
   readonly flux?: boolean | undefined;
   /** An OpenID provider whose ID tokens kube-apiserver accepts. @default none */
   readonly oidc?: OidcOptions | undefined;
+  /** Without `pods`: the admission plugins to enable beside Kubernetes' defaults. @default none */
+  readonly admissionPlugins?: readonly string[] | undefined;
   /** Where kube-apiserver listens on 127.0.0.1. @default any free port */
   readonly port?: number | undefined;
   /**
@@ -176,7 +178,10 @@ async function startPrograms(start: Start, options: RealClusterOptions): Promise
     await start.ready("egress-proxy", (signal) => poll(() => isSocketHealthy(files.egressSocket), signal));
     await start.program(
       "kube-apiserver",
-      apiServerArguments(files, options.port ?? port, await oidcFlags(files, "127.0.0.1", options.oidc)),
+      apiServerArguments(files, options.port ?? port, {
+        ...(await oidcFlags(files, "127.0.0.1", options.oidc)),
+        ...(options.admissionPlugins && { "enable-admission-plugins": options.admissionPlugins.join() }),
+      }),
     );
     await start.ready("kube-apiserver", (signal) => client.waitFor("/readyz", signal));
     await Promise.all([

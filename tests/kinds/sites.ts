@@ -6,7 +6,7 @@ import { startTestCluster } from "@slipway/apiserver/testing";
 import { connect } from "@slipway/deploy/node";
 import { controllerName, kindsNamespace } from "@slipway/kinds/controller";
 import { afterAll, beforeAll } from "vitest";
-import { startRealCluster } from "../../testbed/src/index.ts";
+import { type RealClusterOptions, startRealCluster } from "../../testbed/src/index.ts";
 import { Platform, patience, type Site } from "./platform.ts";
 
 type Opener = (folder: string, toClose: AsyncDisposable[]) => Promise<Site>;
@@ -23,29 +23,33 @@ export const embedded: Opener = async (folder, toClose) => {
 };
 
 /** kube-apiserver and kube-controller-manager. The controller has its ServiceAccount's token. */
-export const real: Opener = async (folder, toClose) => {
-  patience.interval = 200; // at a higher rate, the tests' polls would be most of the server's work
-  const cluster = await startRealCluster();
-  const admin = await connect({ kubeconfig: cluster.kubeconfig, env: {} });
-  const host = hostWithTimers({ now: () => new Date(), logError: () => {} });
-  toClose.push(cluster, admin, runSimulatedNode({ client: admin, host, startMs: 50 }));
-  const asController = async () => {
-    const token = (
-      await cluster.run(["create", "token", controllerName, "-n", kindsNamespace, "--duration=6h"])
-    ).trim();
-    const { clusters } = JSON.parse(await cluster.run(["config", "view", "--flatten", "--minify", "-o", "json"]));
-    const contexts = [{ name: "c", context: { cluster: clusters[0].name, user: "u" } }];
-    const kubeconfig = join(folder, "controller");
-    await writeFile(
-      kubeconfig,
-      JSON.stringify({ clusters, contexts, users: [{ name: "u", user: { token } }], "current-context": "c" }),
-    );
-    const client = await connect({ kubeconfig, env: {} });
-    toClose.push(client);
-    return client;
+export const realWith =
+  (options: RealClusterOptions): Opener =>
+  async (folder, toClose) => {
+    patience.interval = 200; // at a higher rate, the tests' polls would be most of the server's work
+    const cluster = await startRealCluster(options);
+    const admin = await connect({ kubeconfig: cluster.kubeconfig, env: {} });
+    const host = hostWithTimers({ now: () => new Date(), logError: () => {} });
+    toClose.push(cluster, admin, runSimulatedNode({ client: admin, host, startMs: 50 }));
+    const asController = async () => {
+      const token = (
+        await cluster.run(["create", "token", controllerName, "-n", kindsNamespace, "--duration=6h"])
+      ).trim();
+      const { clusters } = JSON.parse(await cluster.run(["config", "view", "--flatten", "--minify", "-o", "json"]));
+      const contexts = [{ name: "c", context: { cluster: clusters[0].name, user: "u" } }];
+      const kubeconfig = join(folder, "controller");
+      await writeFile(
+        kubeconfig,
+        JSON.stringify({ clusters, contexts, users: [{ name: "u", user: { token } }], "current-context": "c" }),
+      );
+      const client = await connect({ kubeconfig, env: {} });
+      toClose.push(client);
+      return client;
+    };
+    return { admin, kubeconfig: cluster.kubeconfig, asController };
   };
-  return { admin, kubeconfig: cluster.kubeconfig, asController };
-};
+
+export const real: Opener = realWith({});
 
 /** One platform for all tests of a file. */
 export function usePlatform(open: Opener): () => Platform {

@@ -59,8 +59,8 @@ export const controllerObjects: readonly KubernetesObject[] = [
     rule(kindDefinitionKind.group, ["kinddefinitions/status"], ["patch"]),
     rule("", ["events"], ["list", "create", "patch"]),
     rule("", ["pods", "persistentvolumeclaims"], ["list"]),
-    // Without `escalate` and `bind`, it can grant only what it has.
-    rule(rbac, ["clusterroles", "clusterrolebindings"], ["get", "create"]),
+    // Without `escalate` and `bind`, it can grant only what it has. OpenShift asks for `delete` when a role gets another owner.
+    rule(rbac, ["clusterroles", "clusterrolebindings"], ["get", "create", "delete"]),
     rule("autoscaling", ["horizontalpodautoscalers"], ["list"]),
     // A protected instance says whether its Namespace is protected, and whether the policy is installed.
     rule("", ["namespaces"], ["get", "list", "watch"]),

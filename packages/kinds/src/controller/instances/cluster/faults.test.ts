@@ -16,6 +16,7 @@ test.for<[string, unknown, Fault | undefined]>([
   ["a token that is not known yet", answer(401), "outage"],
   ["admission that is still starting", answer(403, "not yet ready to handle request"), "outage"],
   ["a quota that is not counted yet", answer(403, "status unknown for quota: a"), "outage"],
+  ["an owner's kind that admission does not know yet", answer(403, "cannot find RESTMapping for a/v1"), "outage"],
   ["a missing right", answer(403, 'User "a" cannot create resource "pods"'), "authorization"],
   ["a full quota", full, "quota"],
   ["a webhook's denial, whatever its code", answer(500, denial), undefined],

@@ -11,13 +11,16 @@ import { exceedsQuota, hasStatusCode, isDenial } from "@slipway/objects/facts";
  */
 export type Fault = "outage" | "authorization" | "quota";
 
+/** Admission answers with 403 while its caches lag. The plugin that guards owner references learns of a new kind within 30 seconds. */
+const admissionLags = /not yet ready to handle request|status unknown for quota|cannot find RESTMapping/;
+
 export function faultOf(error: unknown): Fault | undefined {
   if (exceedsQuota(error)) return "quota";
   if (!ApiStatusError.isApiStatusError(error)) return judge(error) === "retry" ? "outage" : undefined;
   if (isDenial(error)) return undefined;
   if (judge(error) === "retry" || hasStatusCode(error, 401, 408)) return "outage";
   if (!hasStatusCode(error, 403)) return undefined;
-  if (/not yet ready to handle request|status unknown for quota/.test(error.message)) return "outage";
+  if (admissionLags.test(error.message)) return "outage";
   return /User ".*" cannot /.test(error.message) ? "authorization" : undefined;
 }
 
@@ -28,7 +31,7 @@ export function isRetriedSilently(error: unknown): boolean {
 
 /** Whether admission, validation or a missing right has refused a write. */
 export function isRefusal(error: unknown): error is ApiStatusError {
-  return hasStatusCode(error, 400, 403, 422);
+  return hasStatusCode(error, 400, 403, 422) && faultOf(error) !== "outage";
 }
 
 /** For `catch`: ignores a refusal, and rejects with any other error. */
