@@ -3,6 +3,10 @@ databaseMemory: 1Gi
 # Host names use the cluster's default IngressClass and plain HTTP, unless you name a class and a ClusterIssuer of cert-manager.
 # ingressClassName: traefik
 # clusterIssuer: letsencrypt
+# Some ingress controllers need annotations, such as AWS's for a Service without node ports.
+# ingressAnnotations: { alb.ingress.kubernetes.io/target-type: ip }
+# With a Gateway, each host gets an HTTPRoute instead of an Ingress, and the three settings above have no effect.
+# gateway: { name: public, namespace: gateways, scheme: https }
 # Slipway knows only the hosts of instances. List the others, such as that of the dashboard, so that no tenant can take them.
 # reservedHosts: [dashboard.example.com]
 
@@ -11,6 +15,9 @@ databaseMemory: 1Gi
 
 # The tag postgres:17 follows Debian's releases, and a new one can sort text differently, which breaks indexes. Pin one here.
 # postgresTagSuffix: -trixie
+
+# A dump runs on its server's node. With a PriorityClass above that of other pods, the server and its dumps get room on a full node.
+# databasePriorityClassName: databases
 
 # On OpenShift, leave the user ids of the platform's own pods to the cluster.
 # fixedUserIds: false

@@ -20,6 +20,7 @@ export default defineKind({
   spec: databaseSpec,
   config: z.object({
     databaseMemory: z.string().default("256Mi"),
+    databasePriorityClassName: z.string().optional(),
     postgresTagSuffix: z.string().default(""),
     fixedUserIds,
   }),
@@ -35,7 +36,8 @@ export default defineKind({
     const labels = labelsOf(name);
     const metadata = { name, labels };
     const user = config.fixedUserIds ? postgresUser : undefined;
-    const server = { name, user, image: `postgres:${spec.version}${config.postgresTagSuffix}` };
+    const image = `postgres:${spec.version}${config.postgresTagSuffix}`;
+    const server = { name, user, image, priorityClassName: config.databasePriorityClassName };
     const dumps = { claimName: `${name}-dumps`, server: name };
     const disk = (size: number) => ({
       accessModes: ["ReadWriteOnce"],

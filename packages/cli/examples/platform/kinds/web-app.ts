@@ -1,4 +1,4 @@
-/** A WebApp keeps no files, and brings no ingress controller, certificate issuer, metrics server or NetworkPolicy. */
+/** A WebApp keeps no files, and brings no ingress controller, Gateway, certificate issuer, metrics server or NetworkPolicy. */
 import { defineKind, hook, unique, verify } from "slipway/kinds";
 import * as z from "zod";
 import { Deployment } from "./imports/apps-v1.ts";
@@ -8,6 +8,7 @@ import { type Container, Service } from "./imports/core-v1.ts";
 import { Ingress } from "./imports/networking-v1.ts";
 import { PodDisruptionBudget } from "./imports/policy-v1.ts";
 import { containerOf, withVariable } from "./lib/container.ts";
+import { gatewayConfig, httpRoute } from "./lib/gateway.ts";
 import { jobSpecOf } from "./lib/job-spec.ts";
 import { nameOfAtMost } from "./lib/name.ts";
 import { fixedUserIds } from "./lib/restricted.ts";
@@ -23,7 +24,9 @@ export default defineKind({
   spec: webAppSpec,
   config: z.object({
     ingressClassName: z.string().optional(),
+    ingressAnnotations: z.record(z.string(), z.string()).default({}),
     clusterIssuer: z.string().optional(),
+    gateway: gatewayConfig.optional(),
     reservedHosts: z.array(z.string()).default([]),
     verifyPublicAddress: z.boolean().default(true),
     fixedUserIds,
@@ -33,6 +36,7 @@ export default defineKind({
   creates: [
     "deployments.apps",
     "horizontalpodautoscalers.autoscaling",
+    "httproutes.gateway.networking.k8s.io",
     "ingresses.networking.k8s.io",
     "jobs.batch",
     "poddisruptionbudgets.policy",
@@ -42,7 +46,7 @@ export default defineKind({
   rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["create"] }], // to dry-run a pod before a rollout
   rollout: { minReadySeconds: 30 },
   render(chart, { name, namespace, spec, config }) {
-    const { ingressClassName, clusterIssuer, reservedHosts } = config;
+    const { ingressClassName, clusterIssuer, gateway, reservedHosts } = config;
     const { replicas, maxReplicas, readinessPath: path, host } = spec;
     const labels = { "app.kubernetes.io/name": "web-app", "app.kubernetes.io/instance": name };
     const [metadata, selector, port] = [{ name, labels }, { matchLabels: labels }, "http"];
@@ -85,7 +89,7 @@ export default defineKind({
       hook(smokeTest, "post-install", "post-upgrade");
       verify(smokeTest);
     }
-    const url = host && `${clusterIssuer ? "https" : "http"}://${host}`;
+    const url = host && `${gateway?.scheme ?? (clusterIssuer ? "https" : "http")}://${host}`;
     const publicUrl = config.verifyPublicAddress ? url : undefined;
     const request = requestJob(
       { service: name, path: spec.verifyPath ?? path ?? "/", host, publicUrl },
@@ -94,6 +98,10 @@ export default defineKind({
     verify(new Job(chart, "request", { metadata: { name: `${name}-http` }, spec: request }));
     if (host === undefined) return { url: `http://${name}.${namespace}.svc` };
     if (reservedHosts.includes(host)) throw new Error(`spec.host: the platform has reserved ${host}. Choose another.`);
+    if (gateway !== undefined) {
+      unique(httpRoute(chart, metadata, host, gateway), "host", host);
+      return { url };
+    }
     const paths = [{ path: "/", pathType: "Prefix", backend: { service: { name, port: { name: port } } } }];
     const tls = clusterIssuer ? [{ hosts: [host], secretName: `${name}-tls` }] : undefined;
     const ingress = new Ingress(chart, "ingress", {
@@ -101,6 +109,7 @@ export default defineKind({
       spec: { ingressClassName, tls, rules: [{ host, http: { paths } }] },
     });
     unique(ingress, "host", host);
+    for (const [key, value] of Object.entries(config.ingressAnnotations)) ingress.metadata.addAnnotation(key, value);
     if (clusterIssuer) ingress.metadata.addAnnotation("cert-manager.io/cluster-issuer", clusterIssuer);
     return { url };
   },

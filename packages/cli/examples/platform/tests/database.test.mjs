@@ -40,3 +40,9 @@ test("a Job asks for the node of the server that mounts its claim, and goes on a
   assert.deepEqual(await besideOf("old-dumps", [other]), ["old", "shop", "shop", "shop"]);
   assert.deepEqual(await besideOf("old-dumps"), ["anywhere", "shop", "shop", "shop"]);
 });
+
+test("a dump has the priority of its server, so it makes room without evicting that server", async () => {
+  const { child } = await render("database.ts", {}, { config: { databasePriorityClassName: "databases" } });
+  assert.equal(child("StatefulSet").spec.template.spec.priorityClassName, "databases");
+  assert.equal(child("CronJob").spec.jobTemplate.spec.template.spec.priorityClassName, "databases");
+});

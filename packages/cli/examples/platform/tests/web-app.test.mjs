@@ -42,6 +42,22 @@ test("a host name gets a certificate where the environment names an issuer", asy
   assert.equal(status.url, "https://shop.example.com");
 });
 
+test("the environment annotates the Ingress, or replaces it with a route to its Gateway", async () => {
+  const spec = { image, host: "shop.example.com" };
+  const annotated = await render("web-app.ts", spec, { config: { ingressAnnotations: { "example.com/a": "b" } } });
+  assert.equal(annotated.child("Ingress").metadata.annotations["example.com/a"], "b");
+
+  const gateway = { name: "public", namespace: "gateways" };
+  const { child, children, status } = await render("web-app.ts", spec, { config: { gateway } });
+  assert.deepEqual(child("HTTPRoute").spec, {
+    parentRefs: [gateway],
+    hostnames: [spec.host],
+    rules: [{ backendRefs: [{ name: child("Service").metadata.name, port: child("Service").spec.ports[0].port }] }],
+  });
+  assert.ok(children.every(({ kind }) => kind !== "Ingress"));
+  assert.equal(status.url, "https://shop.example.com");
+});
+
 test("an autoscaler has a request for CPU to go by, even if the tenant sets only memory", async () => {
   const { child } = await render("web-app.ts", { image, maxReplicas: 5, resources: { limits: { memory: "32Mi" } } });
   assert.equal(child("HorizontalPodAutoscaler").spec.maxReplicas, 5);

@@ -9,7 +9,13 @@ import dump from "./dump.sh";
 import restore from "./restore.sh";
 
 /** The Service and the Secret of a server both have its name. */
-type Server = { readonly name: string; readonly image: string; readonly user: number | undefined };
+type Server = {
+  readonly name: string;
+  readonly image: string;
+  readonly user: number | undefined;
+  /** The Jobs share it with their server, so that they never preempt it. */
+  readonly priorityClassName?: string | undefined;
+};
 
 /** Whatever a tenant has configured, the platform's own sessions can write, and leave no password in the server's log. */
 const PGOPTIONS = "-c default_transaction_read_only=off -c log_statement=none -c log_min_error_statement=panic";
@@ -27,8 +33,9 @@ export const labelsOf = (name: string) => ({
 /** A claim for dumps, and the server that mounts it, if there is one. */
 export type Dumps = { readonly claimName: string; readonly server: string | undefined };
 
-function podOf(user: Server["user"], volumes: Volume[], container: Container): PodSpec {
+function podOf({ user, priorityClassName }: Server, volumes: Volume[], container: Container): PodSpec {
   return {
+    priorityClassName,
     automountServiceAccountToken: false,
     securityContext: { fsGroup: user, fsGroupChangePolicy: "OnRootMismatch" },
     containers: [{ ...container, securityContext: restricted(user) }],
@@ -38,13 +45,14 @@ function podOf(user: Server["user"], volumes: Volume[], container: Container): P
 
 const volumeOf = ({ claimName }: Dumps): Volume => ({ name: "dumps", persistentVolumeClaim: { claimName } });
 
-export function serverPod({ name, image, user }: Server, dumps: Dumps, memory: string): PodSpec {
+export function serverPod(server: Server, dumps: Dumps, memory: string): PodSpec {
+  const { name, image } = server;
   const isUp = "pg_isready -q -h 127.0.0.1 -U app";
   // The image sets the password only on an empty disk. The startup probe sets it at each start, so a ready server accepts it.
   const setUp = `echo "${settings} alter role app password :'new'" |
     PGOPTIONS="${PGOPTIONS}" psql -U app -v ON_ERROR_STOP=1 -v new="$POSTGRES_PASSWORD" postgres`;
   const sharedMemory = { name: "shm", emptyDir: { medium: "Memory" } }; // parallel queries need more than the usual 64 MB
-  return podOf(user, [sharedMemory, volumeOf(dumps)], {
+  return podOf(server, [sharedMemory, volumeOf(dumps)], {
     name: "postgres",
     image,
     ports: [{ name: "postgres", containerPort: 5432 }],
@@ -71,14 +79,10 @@ export function serverPod({ name, image, user }: Server, dumps: Dumps, memory: s
   });
 }
 
-function jobOf(
-  { name, image, user }: Server,
-  dumps: Dumps,
-  script: string,
-  variables: Record<string, string>,
-): JobSpec {
+function jobOf(server: Server, dumps: Dumps, script: string, variables: Record<string, string>): JobSpec {
+  const { name, image } = server;
   const env = { PGHOST: name, PGUSER: "app", PGOPTIONS, CLAIM: dumps.claimName, ...variables };
-  const pod = podOf(user, [volumeOf(dumps)], {
+  const pod = podOf(server, [volumeOf(dumps)], {
     name: "client",
     image,
     command: ["sh", "-euc", connect + script],
