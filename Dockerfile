@@ -16,7 +16,7 @@ RUN npm ci --ignore-scripts --no-audit && mv package node_modules/slipway
 FROM --platform=$BUILDPLATFORM golang:1.26 AS helm
 ARG TARGETARCH
 ARG GOPROXY
-ENV VERSION=v4.2.0 CHECKSUM=h1:J+0TmTtPK2NuS6z9Z2WOcIX0nGGJylokEZLt0fi0X4U=
+ENV VERSION=v4.3.3 CHECKSUM=h1:vg9PIJylWMmDbodbGctjtV+BOwRk+wzXLcJvRvCecGA=
 RUN go mod download -json helm.sh/helm/v4@$VERSION | grep -F "$CHECKSUM"
 RUN cd "$(go env GOMODCACHE)/helm.sh/helm/v4@$VERSION" && CGO_ENABLED=0 GOARCH=$TARGETARCH \
   go build -trimpath -ldflags "-s -w -X helm.sh/helm/v4/internal/version.version=$VERSION" -o /helm ./cmd/helm

@@ -16,7 +16,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
-        with: { node-version: 20, cache: npm }
+        with: { node-version: 24, cache: npm }
       - uses: actions/setup-go@v6
         with: { go-version: "1.26", cache-dependency-path: testbed/programs/etcd/go.sum }
       - uses: mamba-org/setup-micromamba@v3
@@ -27,6 +27,19 @@ jobs:
         run: kubectl patch storageclass standard --patch '{"allowVolumeExpansion":true}'
       - run: npm run check -- --context kind-kind
         env: { SLIPWAY_CHROMIUM: /usr/bin/google-chrome }
+
+  other-nodes:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 26]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with: { node-version: "${{ matrix.node }}", cache: npm }
+      - run: npm test
 
   first-minutes:
     strategy:

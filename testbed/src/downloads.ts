@@ -21,6 +21,14 @@ export async function ensureCondaPackages(packages: readonly string[], signal?: 
   return join(root, "bin");
 }
 
+/** The versions of Node that are tested beside the one that runs the tests. */
+export const nodeVersions = { image: "24.16.0", newest: "26.10.0" } as const;
+
+/** Resolves to the folder with `node` and `npm` of a version. */
+export function ensureNodeJs(version: string, signal?: AbortSignal): Promise<string> {
+  return ensureCondaPackages([`nodejs==${version}`], signal);
+}
+
 /** Fills a folder of the cache unless it is there. The folder appears whole, so several runs may try at once. */
 export async function unpackOnce(
   packages: readonly string[],

@@ -6,7 +6,7 @@ export { keyOf, loadObjectStore, objectStoreEndpoint, saveObjectStore } from "./
 export type { RealCluster, RealClusterOptions } from "./cluster.ts";
 export { kubectlRunner, startRealCluster } from "./cluster.ts";
 export { ensureDebianPackages } from "./debian-packages.ts";
-export { ensureCondaPackages, isOnPath, unpackOnce } from "./downloads.ts";
+export { ensureCondaPackages, ensureNodeJs, isOnPath, nodeVersions, unpackOnce } from "./downloads.ts";
 export { hasOnlyLoopback } from "./egress.ts";
 export { MachineLacksError, ModuleRefusedError, TestbedError } from "./errors.ts";
 export { attachArgoCd, ensureRedis } from "./gitops/argo-cd.ts";

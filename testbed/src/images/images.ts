@@ -1,6 +1,7 @@
 import { cp, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { artifacts, repository } from "../artifacts.ts";
+import { nodeVersions } from "../downloads.ts";
 import { ensureDebianTools, ensureKubernetes } from "../node/tools.ts";
 import { runProgram } from "../run-program.ts";
 import { ensureTarball, pack } from "../tarball.ts";
@@ -70,7 +71,7 @@ export async function ensureSlipwayImage(signal?: AbortSignal): Promise<string> 
   const debian = await ensureDebianTools(signal);
   const helm = join(await ensureKubernetes(signal), "helm");
   const tarball = await ensureTarball(signal);
-  return ensureArchive("slipway", [debian.root, helm, process.version, tarball], async (folder) => {
+  return ensureArchive("slipway", [debian.root, helm, nodeVersions.image, tarball], async (folder) => {
     const layers = [
       await busyboxLayer(join(folder, "busybox"), debian),
       await helmLayer(join(folder, "helm"), helm),
@@ -86,7 +87,7 @@ export async function ensureRelease(
 ): Promise<Readonly<Record<"image" | "archive" | "installed", string>>> {
   const debian = await ensureDebianTools();
   const [image, project] = [`images.test/slipway:${commit}`, join(artifacts, commit)];
-  const archive = await ensureArchive(commit, [debian.root, process.version], async (folder) => {
+  const archive = await ensureArchive(commit, [debian.root, nodeVersions.image], async (folder) => {
     const sources = join(folder, "sources");
     await mkdir(sources);
     await runProgram("git", ["archive", `--output=${sources}.tar`, commit], { cwd: repository });

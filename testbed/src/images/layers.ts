@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { chmod, cp, mkdir, readdir, rename, symlink, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
+import { ensureNodeJs, nodeVersions } from "../downloads.ts";
 import type { DebianTools } from "../node/tools.ts";
 import { runProgram } from "../run-program.ts";
 import { quietNpm } from "../tarball.ts";
@@ -100,13 +101,13 @@ export async function ledgerLayer(layer: string): Promise<string> {
   return layer;
 }
 
-/** A static helm of the version that the Dockerfile compiles. */
+/** A static helm. */
 export async function helmLayer(layer: string, helm: string): Promise<string> {
   await cp(helm, join(layer, "usr/local/bin/helm"), { dereference: true });
   return layer;
 }
 
-/** The Node that runs this process, and the package of `sources`, installed by the steps of the Dockerfile. */
+/** The Dockerfile's major version of Node, and the package, installed by the steps of the Dockerfile. */
 export async function slipwayLayer(
   layer: string,
   tarball: string,
@@ -119,9 +120,11 @@ export async function slipwayLayer(
   await cp(join(cwd, "package/packages/cli/dist/image"), cwd, { recursive: true });
   await runProgram("npm", ["ci", "--ignore-scripts", "--no-audit"], { cwd, env: quietNpm, signal });
   await rename(join(cwd, "package"), join(cwd, "node_modules/slipway"));
-  await cp(process.execPath, join(layer, "usr/local/bin/node"));
+  const node = join(await ensureNodeJs(nodeVersions.image, signal), "node");
+  await cp(node, join(layer, "usr/local/bin/node"));
   const addons = (await readdir(cwd, { recursive: true })).filter((file) => /-gnu\b.*\.node$/.test(file));
-  await copyLibraries(layer, [process.execPath, ...addons.map((file) => join(cwd, file))], debian);
+  // Node comes last, so that its newer libraries replace the machine's.
+  await copyLibraries(layer, [...addons.map((file) => join(cwd, file)), node], debian);
   return layer;
 }
 

@@ -142,6 +142,7 @@ function kubelet(pki: string): object {
     cgroupsPerQOS: false,
     enforceNodeAllocatable: [],
     failSwapOn: false,
+    failCgroupV1: false,
     // A full disk evicts no pod and removes no image, since no image can be pulled again.
     imageGCHighThresholdPercent: 100,
     evictionHard: { "nodefs.available": "0%", "imagefs.available": "0%" },
