@@ -16,6 +16,10 @@ export const releases: readonly string[] = [
 /** The releases that have kinds in TypeScript. */
 export const releasesWithKinds: readonly string[] = releases.slice(releases.indexOf("a745aaa0"));
 
+export const thisCheckout: string = join(import.meta.dirname, "../..");
+
+export const commandOf = (checkout: string): string => join(checkout, "packages/cli/dist/bin.js");
+
 /**
  * Resolves to a built checkout of a release. It is made from the clone's history, once for each machine.
  *
@@ -24,7 +28,7 @@ export const releasesWithKinds: readonly string[] = releases.slice(releases.inde
 export function ensureCheckout(release: string, signal?: AbortSignal): Promise<string> {
   const build = async (checkout: string): Promise<void> => {
     const archive = `${checkout}.tar`;
-    const inRepository = { cwd: join(import.meta.dirname, "../.."), signal };
+    const inRepository = { cwd: thisCheckout, signal };
     await runProgram("git", ["cat-file", "-e", `${release}^{commit}`], inRepository).catch(() => {
       throw new MachineLacksError([`the commit ${release}, which git fetch --unshallow brings into the clone`]);
     });

@@ -1,24 +1,23 @@
-import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { runProgram } from "../../testbed/src/index.ts";
 import { startProcess } from "../support/control-plane-process.ts";
-import { ensureCheckout } from "./releases.ts";
+import { linkPackages, makeFolder } from "./kept/project.ts";
+import { commandOf, ensureCheckout, thisCheckout } from "./releases.ts";
+
+/** Starts `slipway dev` of a checkout on the folder `data`, for the length of the current test. */
+export async function startDev(checkout: string, cwd: string, flags: string[], nodeFlags: string[] = []) {
+  const args = [...nodeFlags, commandOf(checkout), "dev", "--port", "0", "--data", "data", ...flags];
+  const server = await startProcess(process.execPath, args, { cwd });
+  onTestFinished(async () => void (await server.stop("SIGKILL")));
+  return server;
+}
 
 /** Starts `slipway dev` of a release in a new folder, for the length of the current test. */
 export async function startRelease(release: string) {
   let checkout = await ensureCheckout(release);
-  const cwd = mkdtempSync(join(tmpdir(), "upgrade-"));
-  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
-  symlinkSync(join(checkout, "node_modules"), join(cwd, "node_modules"));
-  const command = () => join(checkout, "packages/cli/dist/bin.js");
-  const start = async () => {
-    const args = [command(), "dev", "--port", "0", "--data", "data", "--no-definitions"];
-    const server = await startProcess(process.execPath, args, { cwd });
-    onTestFinished(async () => void (await server.stop("SIGKILL")));
-    return server;
-  };
+  const cwd = makeFolder();
+  linkPackages(cwd, checkout);
+  const start = () => startDev(checkout, cwd, ["--no-definitions"]);
   let server = await start();
   const run = (program: string, ...args: string[]) =>
     runProgram(program, args, { cwd, env: { ...process.env, KUBECONFIG: server.kubeconfig } });
@@ -29,11 +28,11 @@ export async function startRelease(release: string) {
     /** Prints the `fields` of each object in a line. */
     each: (what: string, fields: string) =>
       kubectl(`get ${what} -o`, `jsonpath={range .items[*]}${fields}{"\\n"}{end}`),
-    slipway: (...args: string[]) => run(process.execPath, command(), ...args),
+    slipway: (...args: string[]) => run(process.execPath, commandOf(checkout), ...args),
     /** Replaces the server and the command with those of this checkout, and keeps the data. */
     async upgrade() {
       await server.stop("SIGTERM");
-      checkout = join(import.meta.dirname, "../..");
+      checkout = thisCheckout;
       server = await start();
     },
   };
