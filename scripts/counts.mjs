@@ -39,19 +39,3 @@ export function countReport(report, exitCode) {
     skipped: report.numPendingTests + report.numTodoTests,
   };
 }
-
-/**
- * Names the skipped tests in a JSON report of vitest, with one line for each outermost `describe` or lone test.
- *
- * @param {{ testResults: { name: string, assertionResults: { status: string, title: string, ancestorTitles: string[] }[] }[] } | undefined} report
- * @param {string} root The folder that is left out of file names.
- * @returns {string[]}
- */
-export function nameSkipped(report, root) {
-  const names = (report?.testResults ?? []).flatMap(({ name, assertionResults }) =>
-    assertionResults
-      .filter(({ status }) => status !== "passed" && status !== "failed")
-      .map(({ title, ancestorTitles }) => `${name.slice(root.length + 1)}: ${ancestorTitles[0] ?? title}`),
-  );
-  return [...new Set(names)].map((name) => `${name} (${names.filter((other) => other === name).length})`);
-}

@@ -199,10 +199,11 @@ describe.for(Object.entries(tiers).filter(([name]) => present.includes(name)))("
   });
 
   // A package that bundles others is built by the bundler: `tsc -b` does not compile it.
-  test.skipIf(tier.bundles !== undefined && tier.isPage !== true)("is compiled after the packages below it", () => {
-    const references = readJson(name, "tsconfig.json").references;
-    expect(references).toEqual(tier.ours.map((below) => ({ path: `../${below}` })));
-  });
+  if (tier.bundles === undefined || tier.isPage === true)
+    test("is compiled after the packages below it", () => {
+      const references = readJson(name, "tsconfig.json").references;
+      expect(references).toEqual(tier.ours.map((below) => ({ path: `../${below}` })));
+    });
 
   test("its sources import and touch only what its row allows", () => {
     const files = readSources(name);

@@ -4,6 +4,7 @@ import {
   ensureCondaPackages,
   ensureDebianPackages,
   ensureKubernetes,
+  ensureNodeJs,
   ensureNodePrograms,
   ensurePrograms,
   ensureRedis,
@@ -12,6 +13,7 @@ import {
   isOnPath,
   MachineLacksError,
   moduleFolder,
+  nodeVersions,
   type ProgramName,
   runProgram,
   veleroPrograms,
@@ -46,6 +48,9 @@ const setUps = {
   "cdk8s-peers": providingNothing(() => ensureInstalled(join(root, "tests/drop-in/peers"))),
   releases: providingNothing(async (signal) => {
     for (const release of releases) await ensureCheckout(release, signal);
+  }),
+  "other-nodes": providingNothing(async (signal) => {
+    for (const version of Object.values(nodeVersions)) await ensureNodeJs(version, signal);
   }),
   chromium: installing("chromium", "fonts-liberation"),
   actionlint: async (signal) => ({ path: [await ensureCondaPackages(["actionlint==1.7.12"], signal)] }),

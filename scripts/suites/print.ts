@@ -1,16 +1,16 @@
 import { type Counts, formatCounts, sumCounts } from "../counts.mjs";
 import type { Result } from "./run-suites.ts";
+import { formatSkips } from "./skips.ts";
 
 export function print(text: string): void {
   process.stdout.write(`${text.replace(/^(?=.)/gm, "  ")}\n`);
 }
 
-export function printResult({ suite, verdict, counts, skips, output, minutes, setUpMinutes }: Result): void {
+export function printResult({ suite, verdict, counts, output, minutes, setUpMinutes }: Result): void {
   if (verdict === "failed" && output !== "") print(output.trimEnd().replace(/^/gm, `${suite.name} | `));
   const summary = verdict === "skipped" || verdict === "stopped" ? verdict : formatCounts(counts);
   const setUp = setUpMinutes < 0.1 ? "" : ` (after ${setUpMinutes.toFixed(1)} min of set-up)`;
   print(`${suite.name.padEnd(22)}${minutes.toFixed(1).padStart(4)} min  ${summary}${setUp}`);
-  for (const skip of skips) print(`  skipped: ${skip}`);
 }
 
 /** Prints the names of some suites after a title, unless there are none. */
@@ -19,13 +19,14 @@ export function printNames(title: string, suites: readonly { readonly name: stri
 }
 
 /**
- * Prints the last line, and returns the exit code. Only this line has no indent, so that nobody mistakes a suite's counts for the total.
+ * Prints what was skipped and the total, and returns the exit code. Only the last line has no indent, so that nobody mistakes a suite's counts for the total.
  *
  * @param unfinished the number of suites that had to pass, and have neither passed nor failed. Each counts as one failure.
  */
 export function printTotal(results: readonly Result[], unfinished: number): number {
   const all: Counts[] = [...results.map(({ counts }) => counts), { passed: 0, failed: unfinished, skipped: 0 }];
   const total = sumCounts(all);
+  for (const line of formatSkips(results.flatMap(({ skips }) => skips))) print(line);
   process.stdout.write(`${formatCounts(total)}\n`);
   return total.failed === 0 ? 0 : 1;
 }

@@ -89,7 +89,9 @@ test("a suite that fails or is skipped stays owed", async () => {
   writeFileSync(join(path, "git"), `#!/bin/sh\nexec '${realGit}' "$@"\n`, { mode: 0o755 });
   vi.stubEnv("PATH", path).stubEnv("KUBEBUILDER_ASSETS", "");
   expect(await release([suite("fine"), { ...suite("go"), needs: ["flux"] }])).toBe(1);
-  expect(printed).toMatch(/still owes at \w+: fake-release-go\n1 passed, 1 failed, 1 skipped\n$/);
+  expect(printed).toMatch(
+    /still owes at \w+: fake-release-go\n {2}1 skipped: .*lacks Go.*\n1 passed, 1 failed, 1 skipped\n$/,
+  );
   expect(await release([suite("fine"), suite("bad", "process.exit(3)")])).toBe(1);
   expect(printed).toMatch(/still owes at \w+: fake-release-bad\n {2}failed: fake-release-bad\n0 passed, 1 failed\n$/);
 });

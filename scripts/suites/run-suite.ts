@@ -2,14 +2,15 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Counts, countReport, nameSkipped, sumCounts } from "../counts.mjs";
+import { type Counts, countReport, sumCounts } from "../counts.mjs";
 import { root } from "../setup.mjs";
 import type { Surroundings } from "./needs.ts";
+import { parseSkips } from "./skips.ts";
 import { findFiles, type Suite } from "./suite.ts";
 
 export interface Outcome {
   readonly counts: Counts;
-  /** What was skipped. */
+  /** The reason of each skip. */
   readonly skips: readonly string[];
   /** What the suite printed, unless that was shown at once. */
   readonly output: string;
@@ -40,21 +41,19 @@ export async function runSuite(suite: Suite, options: RunOptions): Promise<Outco
     printed += output;
   }
   writeFileSync(join(logs, `${suite.name}.log`), printed);
-  return { counts: sumCounts(all), skips: [], output: printed };
+  return { counts: sumCounts(all), skips: parseSkips(printed), output: printed };
 }
 
 async function runVitest(suite: Suite, options: RunOptions): Promise<Outcome> {
   const file = join(logs, `${suite.name}.${process.pid}.json`);
-  const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${file}`];
+  const reporters = ["--reporter=default", "--reporter=./scripts/suites/reporter.ts", `--outputFile.json=${file}`];
   const workers = `--maxWorkers=${suite.tier === "quick" ? "100%" : 1}`;
   const args = [...reporters, workers, ...findFiles(suite.files ?? []), ...(suite.args ?? [])];
   const { code, output } = await runNode(suite, ["node_modules/vitest/vitest.mjs", "run", ...args], options);
   const report = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : undefined;
   if (report !== undefined) renameSync(file, join(logs, `${suite.name}.json`));
-  const counts = countReport(report, code);
-  // Vitest counts the tests that `-t` leaves out as skipped.
-  if (args.includes("-t")) return { counts: { ...counts, skipped: 0 }, skips: [], output };
-  return { counts, skips: nameSkipped(report, root), output };
+  const skips: readonly string[] = report?.skips ?? [];
+  return { counts: { ...countReport(report, code), skipped: skips.length }, skips, output };
 }
 
 async function runNode(

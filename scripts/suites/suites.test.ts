@@ -121,6 +121,24 @@ test("a suite that the machine cannot have is skipped with the cause", async () 
   expect(result).toMatchObject({ verdict: "skipped", skips: [expect.stringContaining("lacks Go")] });
 });
 
+test("a command's own count of skips is taken over", async () => {
+  const printed = "  2 skipped: it needs helm\n1 passed, 0 failed, 2 skipped";
+  const [result] = await run([running("skips", `console.log(${JSON.stringify(printed)})`)]);
+  expect(result).toMatchObject({ counts: { skipped: 2 }, skips: ["it needs helm", "it needs helm"] });
+});
+
+test("a test that lacks outside data is counted with that reason, and one that -t leaves out is not", async () => {
+  const [result] = await run([
+    {
+      ...chooseFiles(table, ["tests/cel/rules.test.ts", "-t", "an HTTPRoute that"]),
+      name: "fake-data",
+      env: { SLIPWAY_TEST_DATA: folder },
+    },
+    running("beside"),
+  ]).then((results) => results.filter(({ suite }) => suite.name === "fake-data"));
+  expect(result).toMatchObject({ counts: { skipped: 1 }, skips: [expect.stringContaining("SLIPWAY_TEST_DATA")] });
+});
+
 test("a suite that does not fit is not started, and one that overruns is stopped", async () => {
   const results = await run([{ ...running("large"), minutes: 1 }, running("endless", forever)], { minutes: 0.01 });
   expect(results).toMatchObject([{ suite: { name: "fake-endless" }, verdict: "stopped", counts: { passed: 0 } }]);

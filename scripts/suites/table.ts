@@ -1,4 +1,5 @@
 /** Every check of the repository. A file may be in two suites, to run as a sample in CI and in full in a later tier. */
+import { nodeVersions } from "../../testbed/src/index.ts";
 import { releases } from "../../tests/compat/releases.ts";
 import { currentCommit, seedOf } from "./commit.ts";
 import type { Suite } from "./suite.ts";
@@ -6,6 +7,7 @@ import type { Suite } from "./suite.ts";
 type Row = Omit<Suite, "tier">;
 
 const tsc = (project: string): string[] => ["node_modules/typescript/bin/tsc", "-p", project];
+const inFreshClone = (node: string): string[] => ["scripts/test-process.mjs", "start/fresh-clone", node];
 const without = (patterns: readonly string[]): string[] => patterns.map((pattern) => `!${pattern}`);
 const cluster = (...names: string[]): string[] => names.map((name) => `tests/cluster/${name}.cluster.ts`);
 const pods = (...names: string[]): string[] => names.map((name) => `tests/pods/${name}.pods.ts`);
@@ -151,11 +153,14 @@ const release: readonly Row[] = [
     (commit, index): Row => ({
       name: `kept-${index + 1}`,
       minutes: 4,
-      files: ["tests/compat/kept.e2e.ts"],
+      files: ["tests/compat/kept/{api,data,kinds}.e2e.ts"],
       args: ["-t", commit],
       needs: [...built.needs, "releases"],
     }),
   ),
+  { name: "planted-breaks", minutes: 1, files: ["tests/compat/kept/planted.e2e.ts"], needs: ["build", "releases"] },
+  { name: "image-node", minutes: 6, commands: [inFreshClone(nodeVersions.image)], needs: ["other-nodes"] },
+  { name: "newest-node", minutes: 6, commands: [inFreshClone(nodeVersions.newest)], needs: ["other-nodes"] },
   {
     name: "upgrade-midway",
     minutes: 7,
@@ -169,7 +174,7 @@ const release: readonly Row[] = [
   { name: "install-sample", minutes: 3, files: start("install"), args: ["-t", "the tutorial"], ...packed },
   { name: "launch", minutes: 4, files: launch, ...onCluster },
   ...inParts(acceptance, { name: "real-acceptance", minutes: 8, ...onCluster }),
-  { name: "change-order", minutes: 3, files: cluster("change-order"), ...onCluster },
+  { name: "change-order", minutes: 3, files: cluster("change-order", "owner-rights"), ...onCluster },
   { name: "chart-guide", minutes: 3, files: pods("chart-guide"), ...onPods },
 ];
 

@@ -15,8 +15,8 @@ export function describeUpgrades(platform: () => Platform, { inFull }: { inFull:
   const start = (habit: Parameters<typeof upgradeScene>[2], names?: string[]) =>
     upgradeScene(platform(), folder, habit, names);
 
-  // The report of skipped tests shows only this title.
-  const why = helm === undefined ? "needs helm" : "in full only in the long tier";
+  // The report of skipped tests takes its reason from this title.
+  const why = helm === undefined ? "needs helm" : "needs the long tier to run in full";
 
   describe.skipIf(helm === undefined)(`the next version of a chart (${why})`, { timeout: 300_000 }, () => {
     test.runIf(inFull).each([

@@ -72,7 +72,7 @@ test("types of all kinds compile, and refuse what a cluster would refuse", async
 
 test("types of other projects' kinds compile", async (context) => {
   const originals = findTestData("application-definitions", context);
-  findTestData("crds-public", context);
+  for (const each of ["crds", "crds-public"]) findTestData(each, context);
   await run(...listPublicDefinitions(), originals, "-o", "public");
   const source = `import { App, Chart } from "@slipway/core";
 import { Certificate } from "./cert-manager-io-v1.ts";

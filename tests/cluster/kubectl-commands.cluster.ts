@@ -29,7 +29,7 @@ const steps = commandLines.map(
 const isAskedFor = process.env.SLIPWAY_COMPARE_COMMANDS !== undefined;
 
 test.skipIf(!isAskedFor)(
-  "every subcommand of kubectl prints the same as against kube-apiserver",
+  "every subcommand of kubectl prints the same as against kube-apiserver (needs SLIPWAY_COMPARE_COMMANDS=1)",
   { timeout: 600_000 },
   async () => {
     const recorded: KubectlStep[] = [];

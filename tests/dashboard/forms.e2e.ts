@@ -1,28 +1,32 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { locateTestData } from "../support/test-data.ts";
+import { describeMissingData, locateTestData } from "../support/test-data.ts";
 import { useBrowser } from "./browser.ts";
 import { repository } from "./commands.ts";
 import { useDev } from "./dev-site.ts";
 
-/** The example platform has the same kinds, with shorter schemas. */
-const folder =
-  locateTestData("application-definitions") ?? join(repository, "packages/cli/examples/platform/definitions");
-const definitions = readdirSync(folder)
-  .filter((file) => file.endsWith(".yaml"))
-  .map((file) => parse(readFileSync(join(folder, file), "utf8")).spec);
-
 /** What has to be typed beside the name, by kind and label. */
 const required: Record<string, Record<string, string>> = { KubernetesNodes: { Cluster: "prod" } };
 
-const dev = useDev("--definitions", folder, "--workloads", "none");
 const open = useBrowser();
 
-test("the form of each definition creates an object, and saving it untouched writes nothing", {
-  timeout: 1_200_000,
-}, async () => {
+const title = "the form of each definition creates an object, and saving it untouched writes nothing";
+
+describe.for([
+  ["the example platform", join(repository, "packages/cli/examples/platform/definitions")],
+  ["Cozystack's originals, whose schemas are longer", locateTestData("application-definitions")],
+])("%s", ([, folder]) => {
+  if (folder === undefined) return test(title, ({ skip }) => skip(describeMissingData("application-definitions")));
+  const dev = useDev("--definitions", folder, "--workloads", "none");
+  test(title, { timeout: 1_200_000 }, () => orderEach(folder, dev));
+});
+
+async function orderEach(folder: string, dev: ReturnType<typeof useDev>): Promise<void> {
+  const definitions = readdirSync(folder)
+    .filter((file) => file.endsWith(".yaml"))
+    .map((file) => parse(readFileSync(join(folder, file), "utf8")).spec);
   expect(definitions).toHaveLength(31);
   const namespace = "tenant-root";
   await dev.site.client.send("POST", "/api/v1/namespaces", { metadata: { name: namespace } });
@@ -49,4 +53,4 @@ test("the form of each definition creates an object, and saving it untouched wri
       kind,
     ).toEqual(["POST"]);
   }
-});
+}

@@ -48,7 +48,7 @@ test.skipIf(!isOnPath("curl")).each<[string, string, Answer | undefined, RegExp]
   ["a proxy without the route", "/", () => unrouted, /answers 404, although .* answers 200/],
   ["a proxy with only the front page", "/", ({ url }) => (url === "/" ? [200] : unrouted), /pages below it/],
   ["an address out of reach", "/", () => undefined, /gives no answer.*verifyPublicAddress: false/s],
-])("%s", async (_, VERIFY_PATH, front, expected) => {
+])("%s (needs curl)", async (_, VERIFY_PATH, front, expected) => {
   const [service, host] = [await serve(app), front && (await serve(front))];
   const addresses = {
     SERVICE_URL: `http://${service}`,

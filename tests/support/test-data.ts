@@ -1,6 +1,6 @@
 /**
  * Other projects' manifests, definitions and test suites are not part of the repository. Tests read them from the folder that
- * `SLIPWAY_TEST_DATA` names, by default `../shared/data` beside the checkout. CONTRIBUTING.md lists what it holds.
+ * `SLIPWAY_TEST_DATA` names, by default `../shared/data` beside the checkout. tests/README.md lists what it holds.
  */
 import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";

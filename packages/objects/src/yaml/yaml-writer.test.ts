@@ -376,7 +376,7 @@ const kubectl = [process.env.SLIPWAY_KUBECTL, "kubectl"].find(
   (path) => path !== undefined && spawnSync(path, ["version", "--client"]).status === 0,
 );
 
-test.runIf(kubectl !== undefined)("kubectl reads back the same values", { timeout: 120_000 }, () => {
+test.runIf(kubectl !== undefined)("kubectl reads back the same values (needs kubectl)", { timeout: 120_000 }, () => {
   const anyBatch = fc.array(nastyValue, { minLength: 2000, maxLength: 2000, size: "max" });
   fc.assert(
     fc.property(anyBatch, (values) => {

@@ -135,7 +135,7 @@ describe.skipIf(platform === "win32")("a folder of data", () => {
 
   // Only root can give files away.
   test.runIf(process.getuid?.() === 0).for(["", "objects.db", "certificates", "certificates/ca.key"])(
-    "whose entry '%s' belongs to another user is refused",
+    "whose entry '%s' belongs to another user is refused (needs root)",
     async (name) => {
       const path = await usedFolder();
       await chown(join(path, name), 12_345, 12_345);
@@ -146,7 +146,7 @@ describe.skipIf(platform === "win32")("a folder of data", () => {
     },
   );
 
-  test.runIf(process.getuid?.() === 0)("is not even made behind a link of another user", async () => {
+  test.runIf(process.getuid?.() === 0)("is not even made behind a link of another user (needs root)", async () => {
     const path = await usedFolder();
     await symlink(path, `${path}-link`);
     await lchown(`${path}-link`, 12_345, 12_345);

@@ -117,7 +117,7 @@ const mount = 'mount -t tmpfs -o size=24m tmpfs "$0"';
 const canMount = platform === "linux" && spawnSync("unshare", [...onSmallDisk, mount, tmpdir()]).status === 0;
 
 test.runIf(canMount)(
-  "a disk that another program fills: no creates, all deletions, and everything when there is room",
+  "a disk that another program fills: no creates, all deletions, and everything when there is room (needs the right to mount)",
   async () => {
     const disk = join(folder, "disk");
     await mkdir(disk);
