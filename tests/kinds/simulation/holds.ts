@@ -45,7 +45,7 @@ export async function startHolds(world: World): Promise<void> {
 async function settle(world: World): Promise<void> {
   await comeToRest(world);
   const unused = () => holdsIn(world).filter((hold) => !isUsed(world, hold));
-  // reference/unique-values.md: "A hold is restored before its instance. | It waits an hour for the instance"
+  // reference/unique-values.md: "A grant is restored before its instance. | It waits an hour for the instance"
   const mayWait = ({ metadata: { uid } }: Live) => world.restored.has(uid);
   if (unused().some(mayWait)) await world.time.pass(3_700_000);
   const hosts = routesIn(world).map(hostOf);
