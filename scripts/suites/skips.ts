@@ -1,7 +1,7 @@
 /** Returns a line for each reason, with the number of its skips. */
 export function formatSkips(reasons: readonly string[]): string[] {
   const countOf = (reason: string): number => reasons.filter((each) => each === reason).length;
-  return [...new Set(reasons)].sort().map((reason) => `${countOf(reason)} skipped: ${reason}`);
+  return [...new Set(reasons)].map((reason) => `${countOf(reason)} skipped: ${reason}`);
 }
 
 /** Finds the lines of {@link formatSkips} in what another run has printed. */

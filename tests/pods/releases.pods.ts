@@ -1,4 +1,4 @@
-/** Releases bad and harmless changes of the starter platform while tenants write through Traefik. CONTRIBUTING.md has the switches. */
+/** Releases bad and harmless changes of the starter platform while tenants write through Traefik. tests/README.md has the switches. */
 import { afterAll, beforeAll, describe, test, vi } from "vitest";
 import { runProgram, startRealCluster } from "../../testbed/src/index.ts";
 import { kindFolder } from "../support/kind-folder.ts";
