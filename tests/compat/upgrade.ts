@@ -5,8 +5,13 @@ import { linkPackages, makeFolder } from "./kept/project.ts";
 import { commandOf, ensureCheckout, thisCheckout } from "./releases.ts";
 
 /** Starts `slipway dev` of a checkout on the folder `data`, for the length of the current test. */
-export async function startDev(checkout: string, cwd: string, flags: string[], nodeFlags: string[] = []) {
-  const args = [...nodeFlags, commandOf(checkout), "dev", "--port", "0", "--data", "data", ...flags];
+export async function startDev(
+  checkout: string,
+  cwd: string,
+  flags: string[],
+  { port = "0", nodeFlags = [] as string[] } = {},
+) {
+  const args = [...nodeFlags, commandOf(checkout), "dev", "--port", port, "--data", "data", ...flags];
   const server = await startProcess(process.execPath, args, { cwd });
   onTestFinished(async () => void (await server.stop("SIGKILL")));
   return server;
@@ -17,7 +22,7 @@ export async function startRelease(release: string) {
   let checkout = await ensureCheckout(release);
   const cwd = makeFolder();
   linkPackages(cwd, checkout);
-  const start = () => startDev(checkout, cwd, ["--no-definitions"]);
+  const start = (port = "0") => startDev(checkout, cwd, ["--no-definitions"], { port });
   let server = await start();
   const run = (program: string, ...args: string[]) =>
     runProgram(program, args, { cwd, env: { ...process.env, KUBECONFIG: server.kubeconfig } });
@@ -29,11 +34,11 @@ export async function startRelease(release: string) {
     each: (what: string, fields: string) =>
       kubectl(`get ${what} -o`, `jsonpath={range .items[*]}${fields}{"\\n"}{end}`),
     slipway: (...args: string[]) => run(process.execPath, commandOf(checkout), ...args),
-    /** Replaces the server and the command with those of this checkout, and keeps the data. */
+    /** Replaces the server and the command with those of this checkout, and keeps the data and the address. */
     async upgrade() {
       await server.stop("SIGTERM");
       checkout = thisCheckout;
-      server = await start();
+      server = await start(new URL(server.url).port);
     },
   };
 }

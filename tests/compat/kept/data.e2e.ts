@@ -96,7 +96,7 @@ describe.for(releases)("%s", (commit) => {
     writeFiles(cwd, inputs);
     const flags = ["--definitions=definitions"];
     if (signal === "SIGKILL" && !isFirst) flags.push("--encryption-provider-config=encryption.yaml");
-    const old = await startDev(release, cwd, flags, losesBodies.includes(commit) ? [keepingBodies] : []);
+    const old = await startDev(release, cwd, flags, { nodeFlags: losesBodies.includes(commit) ? [keepingBodies] : [] });
     const created = await fill(old.client);
     if (!isFirst) await slipway(release, cwd, "apply", "set", ...setFlags);
     const [routes, objects] = [await readRoutes(old.client), await readAtRest(old.client)];
