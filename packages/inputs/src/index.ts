@@ -19,6 +19,7 @@ export {
 } from "./kind-modules/project-kinds.ts";
 export { warningsTo } from "./kind-modules/trial-warnings.ts";
 export { defaultProgram } from "./program/default-program.ts";
+export { readImportedDefinitions } from "./program/imported-definitions.ts";
 export { coreSpecifier, findInstalled, findOwnLibrary } from "./program/libraries.ts";
 export { readChartNotes } from "./read/chart-notes.ts";
 export { findDefinitionFiles } from "./read/definition-files.ts";
@@ -31,5 +32,4 @@ export { readRegularFile } from "./read/regular-file.ts";
 export { findRenderedInput } from "./read/rendered-input.ts";
 export { missingTool, runTool, toolFailure } from "./read/run-tool.ts";
 export { shortPath } from "./short-path.ts";
-export { readImportedDefinitions } from "./synth/imported-definitions.ts";
 export { allowable, refuseAllowing } from "./synth/problems.ts";

@@ -1,17 +1,13 @@
 import { hash } from "node:crypto";
 import { statSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { findErrorsWithExpressions, readCustomSchema } from "@slipway/apiserver/validation";
 import type { LiveObject } from "@slipway/kinds";
 import { type BuiltKind, buildKind, describeChild, renderOffline } from "@slipway/kinds/build";
 import { createRenderer, type Renderer } from "@slipway/kinds/sandbox";
 import { type Compiled, type JsonObject, SlipwayError } from "@slipway/objects";
-import { checkObjects, findNearMisses } from "@slipway/objects/check";
 import { escapeControls } from "@slipway/objects/compose";
-import { readManifests } from "@slipway/objects/yaml";
-import { findDefinitions } from "./synth/find-definitions.ts";
-import { readImportedDefinitions } from "./synth/imported-definitions.ts";
+import { createChildChecker } from "./kind-modules/child-checker.ts";
 
 export { defineStandIn, type StandIn } from "@slipway/kinds/build";
 
@@ -102,19 +98,8 @@ export async function renderInstance(
   const objects = children.map(({ value }) => value.toJSON() as LiveObject);
   const [errors, warnings] = [[...problems], [] as string[]];
   const warn = (message: string): void => void warnings.push(message);
-  const found = checkObjects(objects, {
-    readSchema: readCustomSchema,
-    findErrors: findErrorsWithExpressions,
-    findDefinitions: () => [
-      ...findDefinitions({ named: [], programFolder: dirname(module) }, { readManifests, warn }),
-      ...readImportedDefinitions([join(dirname(module), "imports"), ...files.map(dirname)], objects, warn),
-    ],
-  });
-  const cutOff = findNearMisses(objects)
-    .filter(({ index }) => objects[index]?.kind === "Service")
-    .map((miss) => ({ ...miss, code: "UNMATCHED_REFERENCE", severity: "warning" }));
-  for (const { code, severity, index, field, fact } of [...found, ...cutOff]) {
-    if (code === "UNUSED_NAMESPACE" && spec.scope === "Namespaced") continue; // the child is refused already
+  const checker = createChildChecker({ module, files, scope: spec.scope }, warn);
+  for (const { severity, index, field, fact } of checker.check(objects)) {
     const parts = [describeChild(children[index] as Compiled), field, fact];
     (severity === "error" ? errors : warnings).push(parts.filter(Boolean).join(": "));
   }

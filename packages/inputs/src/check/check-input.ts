@@ -20,6 +20,7 @@ import { type Diagnostic, diagnosticsOf } from "@slipway/objects/diagnostics";
 import * as yaml from "@slipway/objects/yaml";
 import type { InputHost } from "../host.ts";
 import { defaultProgram } from "../program/default-program.ts";
+import { assertReadable, type DefinitionPlaces } from "../program/find-definitions.ts";
 import type { InputInspector, InputOptions } from "../read/options.ts";
 import { readInput } from "../read/read-input.ts";
 import { transformers } from "../read/rendered-input.ts";
@@ -28,7 +29,6 @@ import { definitionsAtUrls, isUrl } from "../read/url.ts";
 import { shortPath } from "../short-path.ts";
 import { type CheckerOptions, createChecker, finishChecks } from "../synth/create-checker.ts";
 import { describeUnvalidated } from "../synth/custom-objects.ts";
-import { assertReadable, type DefinitionPlaces } from "../synth/find-definitions.ts";
 import { loadValidation } from "../synth/load-now.ts";
 import { readList } from "../synth/output-folder.ts";
 import type { Problem } from "../synth/synthesis.ts";
@@ -146,7 +146,7 @@ async function check(
 /** A warning that does not begin with its place has no file, and the line 0. */
 function toFinding(text: string, cwd: string): CheckFinding {
   const [, file = "", line = 0, column = line && 1, message = text] =
-    /^([^\n]+?):(\d+)(?::(\d+))?: (.*)/s.exec(text) ?? [];
+    /^((?:(?!: )[^\n])+?):(\d+)(?::(\d+))?: (.*)/s.exec(text) ?? [];
   const place = { file: isAbsolute(file) ? shortPath(file, cwd) : file, line: Number(line), column: Number(column) };
   return { ...place, severity: "warning", code: "INPUT_WARNING", object: "", field: "", message };
 }

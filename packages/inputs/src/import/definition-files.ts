@@ -1,6 +1,6 @@
 import { formatJson, isJsonArray, isJsonObject, type JsonObject, type JsonValue, textAt } from "@slipway/objects";
 import { readKindDefinition } from "@slipway/objects/check";
-import { definitionPath } from "../synth/imported-definitions.ts";
+import { definitionPath } from "../program/imported-definitions.ts";
 
 /** The text of each file, by its path in the folder of the types. The first definition of a kind wins. */
 export function definitionFiles(definitions: readonly JsonObject[]): ReadonlyMap<string, string> {

@@ -1,5 +1,9 @@
+import { basename, dirname, resolve } from "node:path";
 import type { BuiltKind } from "@slipway/kinds/build";
+import type { ChildChecker } from "@slipway/kinds/publish";
 import type { InputHost } from "../host.ts";
+import { textsWithDefinitions } from "../program/find-definitions.ts";
+import { importFoldersOf, stampImportedDefinitions } from "../program/imported-definitions.ts";
 import { readSource } from "./kind-source.ts";
 
 type Host = Pick<InputHost, "warn">;
@@ -18,15 +22,52 @@ export function warningsTo(host: Host): (line: string) => void {
   };
 }
 
-/** Warns of lost JSON patches, of tenants' text that reaches a chart, and of stalls that can be foreseen. */
-export async function warnAfterTrials(kinds: Iterable<BuiltKind>, host: Host): Promise<void> {
+/**
+ * Warns of what the trial renders of kinds show.
+ *
+ * @param kinds by the paths of their modules
+ */
+export async function warnAfterTrials(
+  kinds: ReadonlyMap<string, BuiltKind>,
+  host: Pick<InputHost, "warn" | "cwd">,
+): Promise<void> {
   const { logTrials } = await import("@slipway/kinds/publish");
-  const trials = Array.from(kinds, ({ definition, files }) => {
-    const source = files.map(readSource).join("\n");
-    // The classes that lose patches come from packages and from `cdk8s import`.
-    const mayLosePatches =
-      source.includes("addJsonPatch") && /from\s*["'](?!\.|@?slipway\/|zod|node:)|\bGVK\b/.test(source);
-    return { kind: definition.spec, isWhole: mayLosePatches };
-  });
+  const { instanceCrd } = await import("@slipway/kinds/build");
+  const trials = Array.from(
+    kinds,
+    ([
+      path,
+      {
+        definition: { spec: kind },
+        files,
+      },
+    ]) => {
+      const source = files.map(readSource).join("\n");
+      // The classes that lose patches come from packages and from `cdk8s import`.
+      const mayLosePatches =
+        source.includes("addJsonPatch") && /from\s*["'](?!\.|@?slipway\/|zod|node:)|\bGVK\b/.test(source);
+      const module = resolve(host.cwd, path);
+      const nested = [...kinds.values()]
+        .filter(({ definition }) => kind.creates.includes(definition.metadata.name ?? ""))
+        .map(({ definition }) => instanceCrd(definition.spec));
+      const inputs = [
+        nested,
+        textsWithDefinitions(dirname(module)),
+        stampImportedDefinitions(importFoldersOf(module, files)),
+      ];
+      // The server's rules are loaded only for a trial that cannot be replayed.
+      const load = async (): Promise<ChildChecker> => {
+        const { createChildChecker } = await import("./child-checker.ts");
+        return createChildChecker({ module, files, scope: kind.scope, nested }, (text) =>
+          warningsTo(host)(`warning: ${text}`),
+        );
+      };
+      const written = files
+        .filter((file) => basename(dirname(file)) !== "imports")
+        .map(readSource)
+        .join("\n");
+      return { kind, isWhole: mayLosePatches, source: written, checks: { inputs, load } };
+    },
+  );
   await logTrials(trials, warningsTo(host));
 }

@@ -49,7 +49,7 @@ export async function readInput(
   const read: (readonly Compiled[])[] = [];
   const build = async (): ReturnType<typeof loadKinds> => {
     const built = await loadKinds(modules, options.config, host);
-    await warnAfterTrials(built.values(), host);
+    await warnAfterTrials(built, host);
     return built;
   };
   const kinds =

@@ -35,7 +35,7 @@ export async function readUrl(address: string, { env, interrupted: signal }: Inp
 export async function definitionsAtUrls(addresses: readonly string[], host: InputHost): Promise<JsonObject[]> {
   const found: JsonObject[][] = [];
   for (const address of addresses) {
-    const { definitionsIn } = await import("../synth/find-definitions.ts"); // apply needs no validator
+    const { definitionsIn } = await import("../program/find-definitions.ts"); // apply needs no validator
     const source = describeUrl(address);
     const definitions = definitionsIn(await readUrl(address, host), source, { readManifests, warn: host.warn });
     if (definitions.length === 0) host.warn(`${source}: no CustomResourceDefinition or ApplicationDefinition found.`);

@@ -1,6 +1,6 @@
 import type { FieldError, JsonObject } from "@slipway/objects";
 import { type CustomObject, ObjectChecker, type ObjectProblem } from "@slipway/objects/check";
-import { type DefinitionPlaces, findDefinitions } from "./find-definitions.ts";
+import { type DefinitionPlaces, findDefinitions } from "../program/find-definitions.ts";
 import { readListedDefinitions } from "./listed-definitions.ts";
 import * as loadNow from "./load-now.ts";
 

@@ -1,9 +1,9 @@
 import { type FieldError, formatReference, type JsonObject, parseApiVersion, referenceOf } from "@slipway/objects";
 import type { ObjectProblem } from "@slipway/objects/check";
+import type { DefinitionPlaces } from "../program/find-definitions.ts";
 import { type CheckerOptions, createChecker, finishChecks } from "./create-checker.ts";
 import { describeUnvalidated, findClusterDuplicates } from "./custom-objects.ts";
 import { type DroppedNull, findDroppedFields, findDroppedKeys } from "./dropped-nulls.ts";
-import type { DefinitionPlaces } from "./find-definitions.ts";
 import type { Origin, OutputFile, Problem, Synthesis } from "./synthesis.ts";
 
 /** Validates the objects of all Apps together, skipping those that were already checked. */

@@ -1,9 +1,9 @@
 /** Running a program, checking its objects and writing them. Nothing here loads a YAML reader before it is needed. */
 
 export { defaultKindModule, findModuleOfKind, mayNameKind } from "../kind-modules/project-kinds.ts";
+export type { DefinitionPlaces } from "../program/find-definitions.ts";
 export { shortPath } from "../short-path.ts";
 export { SynthFailure } from "./failure.ts";
-export type { DefinitionPlaces } from "./find-definitions.ts";
 export { findObjectProblems } from "./find-object-problems.ts";
 export { loadYaml } from "./load-now.ts";
 export { type FileOrder, type Format, formats, orders, planFiles, planStream } from "./output-files.ts";

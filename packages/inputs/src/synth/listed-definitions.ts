@@ -3,8 +3,8 @@ import { existsSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { isJsonObject, type JsonObject, listAt, SlipwayError } from "@slipway/objects";
 import { readTextFileSync } from "@slipway/objects/node";
+import { findDefinitions } from "../program/find-definitions.ts";
 import { CDK8S_FILE } from "./cdk8s-app.ts";
-import { findDefinitions } from "./find-definitions.ts";
 
 type Yaml = Pick<typeof import("@slipway/objects/yaml"), "readManifests" | "readYaml">;
 

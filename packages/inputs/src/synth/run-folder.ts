@@ -2,9 +2,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from "node:path";
 import process from "node:process";
 import { byCodeUnit } from "@slipway/objects";
+import type { DefinitionPlaces } from "../program/find-definitions.ts";
 import { type AppOutput, AppOutputs } from "./app-output.ts";
 import { formatCompiledLines, parseCompiledLines } from "./compiled-lines.ts";
-import type { DefinitionPlaces } from "./find-definitions.ts";
 import { findObjectProblems } from "./find-object-problems.ts";
 import { synthesisOfFiles } from "./from-files.ts";
 import { appOf } from "./from-run.ts";

@@ -9,6 +9,7 @@ import { warnAfterTrials } from "../kind-modules/trial-warnings.ts";
 import { adviseOnBun } from "../program/bun.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { describeFailure } from "../program/describe-failure.ts";
+import type { DefinitionPlaces } from "../program/find-definitions.ts";
 import { findFile } from "../program/find-file.ts";
 import { type ProgramEnd, runProgram } from "../program/run-program.ts";
 import { shortPath } from "../short-path.ts";
@@ -17,7 +18,6 @@ import type { AppOutput } from "./app-output.ts";
 import { CDK8S_FILE, findCdk8sFile, readCdk8sFile, runCdk8sApp } from "./cdk8s-app.ts";
 import { childHostFile, preloadOption, RUNS_VARIABLE } from "./child-host.ts";
 import { SynthFailure } from "./failure.ts";
-import type { DefinitionPlaces } from "./find-definitions.ts";
 import { synthesisOfFiles } from "./from-files.ts";
 import type { FileOrder, Format } from "./output-files.ts";
 import { ProgramHost } from "./program-host.ts";
@@ -119,7 +119,7 @@ async function runKind(file: string, options: SynthOptions): Promise<SynthResult
     options.config,
     options,
   );
-  await warnAfterTrials(kinds.values(), options);
+  await warnAfterTrials(kinds, options);
   const { withSyncOptions } = await import("@slipway/kinds/definitions");
   const files = Array.from(kinds.values(), ({ definition, objects }) => ({
     name: `${definition.metadata.name}.k8s.yaml`,

@@ -1,6 +1,7 @@
 /** Carries out `annotate` and `keepClaim` on the rendered children, after the author's patches. */
 import type { JsonObject } from "@slipway/objects";
 import { dataPathAnnotation, fillName, matchName, unmountAnnotation } from "../record/name-patterns.ts";
+import type { Selection } from "./protocol.ts";
 
 export interface KeptClaim {
   readonly workload: string;
@@ -41,6 +42,7 @@ const claimKind = "PersistentVolumeClaim";
 export function amendChildren(
   rendered: readonly JsonObject[],
   { name, annotations, keptClaims }: Amendments,
+  onSelection?: (selection: Selection) => void,
 ): readonly JsonObject[] {
   if (annotations.length + keptClaims.length === 0) return rendered;
   const all: Child[] = JSON.parse(JSON.stringify(rendered));
@@ -54,18 +56,24 @@ export function amendChildren(
     });
   };
   for (const { workload, volume, earlier } of keptClaims) {
+    let matches: Selection["matches"] = "nothing";
     for (const [child, star] of select(workload)) {
       const fill = (pattern: string): string => fillName(pattern, star, name);
       const template = child.spec?.volumeClaimTemplates?.find(({ metadata }) => metadata.name === fill(volume));
       const neighbours = all.filter(({ metadata }) => metadata.namespace === child.metadata.namespace);
+      const hasClaim = volumesOf(child).some((each) => each.name === fill(volume) && each.persistentVolumeClaim);
+      if (matches !== "all") matches = template || (earlier.claim && hasClaim) ? "all" : "workload";
       if (template && earlier.claim) all.push(detachTemplate(child, template, fill(earlier.claim)));
       else if (earlier.claim) renameClaim(child, fill(volume), fill(earlier.claim), neighbours);
       if (template && earlier.template) renameTemplate(child, template, fill(earlier.template));
       if (template && earlier.statefulSet) renameWorkload(child, fill(earlier.statefulSet), neighbours);
     }
+    onSelection?.({ selector: workload, volume, needsTemplate: !earlier.claim, matches });
   }
   for (const { children, annotations: added } of annotations) {
-    for (const [{ metadata }] of select(children)) {
+    const selected = select(children);
+    onSelection?.({ selector: children, matches: selected.length > 0 ? "all" : "nothing" });
+    for (const [{ metadata }] of selected) {
       const lists = [unmountAnnotation, dataPathAnnotation]
         .map((key) => [key, [metadata.annotations, added].flatMap((each) => each?.[key] ?? []).join()])
         .filter(([, list]) => list !== "");

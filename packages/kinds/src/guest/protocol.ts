@@ -110,8 +110,19 @@ export interface Rendering {
   /** What `need` lacks. `children` is then incomplete, and `status` empty. */
   readonly needs?: string | undefined;
   readonly verdicts?: readonly Verdict[] | undefined;
+  readonly selections?: readonly Selection[] | undefined;
   /** The members of the context that the render has used. Earlier bundles cannot say, and are taken to have used all. */
   readonly used?: readonly string[] | undefined;
+}
+
+/** What a call of `annotate` or `keepClaim` has found. */
+export interface Selection {
+  readonly selector: string;
+  /** Only for `keepClaim`. */
+  readonly volume?: string;
+  readonly needsTemplate?: boolean;
+  /** `workload`: the selector has matched, and the volume has not. */
+  readonly matches: "nothing" | "workload" | "all";
 }
 
 /** What a rule of `readyWhen` says about a child. */

@@ -8,7 +8,7 @@ import { freeFormNulls, withNulls } from "./free-form-nulls.ts";
 import { InstanceChart } from "./generated-names.ts";
 import { callHost, unavailable } from "./host.ts";
 import { keepOnly } from "./partial-tree.ts";
-import type { GuestRequest, Rendering, Verdict } from "./protocol.ts";
+import type { GuestRequest, Rendering, Selection, Verdict } from "./protocol.ts";
 import { notAllowed } from "./protocol.ts";
 import { beginRender, currentRender } from "./render-state.ts";
 import { withoutVeleroMarks, withPruneGuards } from "./tool-labels.ts";
@@ -118,15 +118,17 @@ function serialize(
     made.map(({ value }) => value),
     currentRender("render"),
   );
+  const selections: Selection[] = [];
   const children = amendChildren(
     made.map(({ value }) => value),
     currentRender("render"),
+    (each) => selections.push(each),
   ).map((value, index) => ({
     ...(made[index] ?? { component: "keepClaim", transformer: "ApiObject" }),
     unique: marks[index],
     value: withPruneGuards(value, request),
   }));
-  const text = JSON.stringify({ children, ...rest } satisfies Rendering);
+  const text = JSON.stringify({ children, selections, ...rest } satisfies Rendering);
   if (placeholdersIn(text).length > 0) {
     throw new Error("text() works only in the values of a chart. Anywhere else, use the string itself.");
   }

@@ -9,6 +9,7 @@ import { type DefinitionState, stateOf } from "../rollout-model/reported-state.t
 import type { BuiltKind } from "./build/index.ts";
 
 export { findRoleWithoutPodRight, withPodRight } from "../operations/pod-right.ts";
+export type { ChildChecker } from "../render/trial/child-checker.ts";
 export { tryKind } from "../render/trial.ts";
 export { FileFacts } from "./build/file-facts.ts";
 export { logTrials } from "./build/trial-log.ts";

@@ -7,6 +7,8 @@ export function describeChild({ value, location, component }: Compiled): string 
   return `${location === undefined ? component : `${location.file}:${location.line}`}: ${reference}`;
 }
 
+export const secretsNotAllowed: string = 'secret() saves its values in a Secret: add "secrets" to `creates`.';
+
 /** What is known about a child's kind. */
 export interface ChildResource {
   /** As `creates` names it. */

@@ -12,21 +12,31 @@ import {
 import { groupBy } from "@slipway/objects/facts";
 import type { KindSpec } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
-import { type SampleEdit, type SpecCheck, SpecSamples, specCheckOf } from "../schema/sample-edits.ts";
+import {
+  isMadeUp,
+  placesIn,
+  type SampleEdit,
+  type SpecCheck,
+  SpecSamples,
+  specCheckOf,
+} from "../schema/sample-edits.ts";
 import { renderOffline } from "./offline.ts";
 import type { Renderer } from "./renderer.ts";
 import { findStallingChange, type StallingChange } from "./stalling-change.ts";
+import type { ChildChecker } from "./trial/child-checker.ts";
+import { confirmDefects } from "./trial/confirm-defects.ts";
+import { findDefects } from "./trial/find-defects.ts";
+import { findIdleLines } from "./trial/idle-lines.ts";
+import type { Order } from "./trial/order.ts";
 
 /** A kind that is published along with the one that nests it. */
 export type NestedKind = Pick<KindSpec, "group" | "kind" | "schema">;
 
-interface Order {
-  readonly spec: JsonObject;
-  /** Empty if the render has failed. */
-  readonly children: readonly KubernetesObject[];
-  readonly failure?: string | undefined;
-  /** Whether the render has looked into the cluster, which is empty here. */
-  readonly hasRead: boolean;
+interface Surroundings {
+  readonly nested: readonly NestedKind[];
+  readonly checker: ChildChecker | undefined;
+  /** The text of the module's own files. */
+  readonly source: string | undefined;
 }
 
 interface Stall extends StallingChange {
@@ -37,17 +47,18 @@ interface Stall extends StallingChange {
 /** A large schema is not tried to its last field. Helm is slow, so a kind with charts gets fewer renders. */
 const maxEditRenders = { plain: 150, withCharts: 24 } as const;
 
-/** Returns a warning if the kind fails for every spec, and one for each child at which an allowed edit would stall. */
-export async function foreseeStalls(
+/** Warns of a render that always fails, of defective children, of lines without effect, and of allowed edits that would stall. */
+export async function foresee(
   kind: KindSpec,
   renderer: Renderer,
-  nested: readonly NestedKind[],
+  { nested, checker, source }: Surroundings,
 ): Promise<readonly string[]> {
   const samples = new SpecSamples(kind.schema.spec);
   const trial = new Trial(kind, renderer, samples, nested);
   const orders: Order[] = [];
   const stalls: Stall[] = [];
-  for (const spec of samples.specs()) {
+  const specs = samples.specs();
+  for (const spec of specs) {
     const order = await (kind.charts ? trial.order(spec) : trial.orderMost(spec));
     orders.push(order);
     if (order.failure !== undefined) continue;
@@ -58,18 +69,46 @@ export async function foreseeStalls(
     for (const group of groups) stalls.push(...(await trial.findStalls(order, group)));
     if (kind.charts) break;
   }
+  const rendered = [...trial.orders];
   const [first] = orders;
-  const failsAlike = ({ failure, hasRead }: Order): boolean =>
-    !hasRead && failure !== undefined && failure === first?.failure;
-  if (first === undefined || !orders.every(failsAlike)) return describeStalls(kind.kind, stalls);
-  // The code may only refuse the form of a made-up string.
-  for (const spec of samples.withUsualTexts(first.spec)) if (!failsAlike(await trial.order(spec, [], true))) return [];
+  if (first !== undefined && rendered.length === 0) {
+    const failsAlike = ({ spec, failure, hasRead }: Order): boolean =>
+      !hasRead &&
+      failure !== undefined &&
+      (failure === first.failure || !placesIn(kind.schema.spec, spec).some(isMadeUp));
+    // The code may only refuse the form of a made-up string, or some of the choices.
+    const choices = samples.editsOf(first.spec).filter(({ isChoice, value }) => isChoice && value !== undefined);
+    const others = [
+      ...samples.withUsualTexts(first.spec),
+      ...choices.slice(0, 6).map((each) => samples.edited(first.spec, [each])),
+    ];
+    for (const spec of first.hasRead ? [] : others) {
+      const order = await trial.order(spec, [], true);
+      orders.push(order);
+      if (order.failure !== undefined) continue;
+      rendered.push(order);
+      break;
+    }
+    if (orders.every(failsAlike)) {
+      const how = orders.every(({ failure }) => failure === first.failure) ? "fails in the same way" : "fails";
+      return [`${kind.kind} ${how} for every spec that was tried, so each instance would stall: ${first.failure}`];
+    }
+  }
+  const defects = await confirmDefects(kind.kind, rendered, {
+    defectsOf: (order) => findDefects(order, kind, checker),
+    variantsOf: (spec) => [...specs, ...samples.withUsualTexts(spec)],
+    order: (spec) => trial.order(spec, [], true),
+  });
   return [
-    `${kind.kind} fails in the same way for every spec that was tried, so each instance would stall: ${first.failure}`,
+    ...defects,
+    ...findIdleLines({ kind, orders: rendered, source, checker }),
+    ...describeStalls(kind.kind, stalls),
   ];
 }
 
 class Trial {
+  /** Those that have a result, and have seen no live children. */
+  readonly orders: Order[] = [];
   readonly #kind: KindSpec;
   readonly #renderer: Renderer;
   readonly #samples: SpecSamples;
@@ -87,27 +126,44 @@ class Trial {
   /** @param isOnce whether helm runs once, which hides random output */
   async order(spec: JsonObject, observed: readonly JsonObject[] = [], isOnce = false): Promise<Order> {
     const { group, version, kind } = this.#kind;
-    let hasRead = false;
+    const seen = { hasRead: false, hasObserved: false, hasSecrets: false, isPartial: false };
+    let selections: Order["selections"] = [];
+    const render: Renderer["render"] = async (revision, code, input) => {
+      const result = await this.#renderer.render(revision, code, input);
+      if (result.outcome !== "rendered") return result;
+      seen.hasSecrets = Object.keys({ ...input.secrets, ...result.generated }).length > 0;
+      seen.hasObserved = result.asked?.length !== 0;
+      seen.isPartial = result.needs !== undefined;
+      selections = result.selections ?? [];
+      return result;
+    };
     const renderChart: Renderer["renderChart"] = async (request) => {
       const output = (await this.#renderer.renderChart?.({ ...request, isOnce })) ?? "";
       if (typeof output === "object") for (const name of output.upgradeJobs ?? []) this.#upgradeJobs.add(name);
       return output;
     };
     const read = async (): Promise<readonly KubernetesObject[]> => {
-      hasRead = true;
+      seen.hasRead = true;
       return [];
     };
     // With a uid, the instance counts as admitted, whatever the kind asks of names.
     const metadata = { name: "sample", uid: "00000000-0000-4000-8000-000000000000" };
     const instance = { apiVersion: formatApiVersion(group, version), kind, metadata, spec };
-    const options = { renderer: { ...this.#renderer, renderChart }, revision: `${kind}.${group}`, observed, read };
+    const options = {
+      renderer: { ...this.#renderer, render, renderChart },
+      revision: `${kind}.${group}`,
+      observed,
+      read,
+    };
     try {
       const { children, problems } = await renderOffline(this.#kind, instance, options);
       const objects = children.map(({ value }) => ({ metadata: {}, ...objectAt(value.toJSON()) }) as KubernetesObject); // the render has checked them
-      return { spec, children: objects, failure: problems[0], hasRead };
+      const order = { spec, children: objects, compiled: children, problems, selections, ...seen };
+      if (observed.length === 0) this.orders.push(order);
+      return order;
     } catch (error) {
       if (!SlipwayError.isSlipwayError(error)) throw error;
-      return { spec, children: [], failure: error.message, hasRead };
+      return { spec, children: [], compiled: [], problems: [], selections, failure: error.message, ...seen };
     }
   }
 

@@ -120,21 +120,28 @@ function findStatusProblems({ schema }: KindSpec, status: JsonObject, secrets: S
   return problems.map((problem) => `render returned an invalid status: ${problem}`);
 }
 
-function* findChildProblems(
+/** {@link findForbidden} without a cluster that knows the child's resource. */
+export function findForbiddenOffline(
   { creates, clusterCreates }: KindSpec,
   namespace: string,
-  children: readonly Compiled[],
-): Generator<string> {
+  child: Compiled,
+): Iterable<string> {
+  const object = child.value.toJSON() as JsonObject;
+  const [group, kind] = [groupOf(textAt(object, "apiVersion")), textAt(object, "kind")];
+  const plural = kubernetesKinds().find((each) => each.group === group && each.kind === kind)?.plural;
+  const name =
+    creates.find((each) => isOfResource(object, each)) ??
+    [plural ?? pluralOf({ kind }), group].filter(Boolean).join(".");
+  return findForbidden(child, { name, scope: builtInScope({ group, kind }) }, { creates, clusterCreates, namespace });
+}
+
+function* findChildProblems(definition: KindSpec, namespace: string, children: readonly Compiled[]): Generator<string> {
   const seen = new Map<string, Compiled>();
   for (const child of children) {
     const object = child.value.toJSON() as JsonObject;
     const [group, kind] = [groupOf(textAt(object, "apiVersion")), textAt(object, "kind")];
     const own = textAt(object, "metadata", "namespace");
-    const plural = kubernetesKinds().find((each) => each.group === group && each.kind === kind)?.plural;
-    const name =
-      creates.find((each) => isOfResource(object, each)) ??
-      [plural ?? pluralOf({ kind }), group].filter(Boolean).join(".");
-    yield* findForbidden(child, { name, scope: builtInScope({ group, kind }) }, { creates, clusterCreates, namespace });
+    yield* findForbiddenOffline(definition, namespace, child);
     const key = JSON.stringify([
       formatGroupKind({ group, kind }),
       own || namespace,

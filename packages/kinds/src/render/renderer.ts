@@ -1,6 +1,6 @@
 import type { Compiled, JsonObject, KubernetesObject } from "@slipway/objects";
 import type { KindCode } from "../definition/kind-definition.ts";
-import type { Question, Verdict } from "../guest/protocol.ts";
+import type { Question, Selection, Verdict } from "../guest/protocol.ts";
 import type { AskedChart, ChartOutput, ChartRequest, IgnoredValues } from "./chart-read.ts";
 
 /** Runs the render functions of kinds, each render in a fresh state and within limits. */
@@ -90,6 +90,8 @@ export type RenderResult =
       readonly isEarlyBundle?: boolean | undefined;
       /** `waiting for …`, if `need` lacks a value. `children` is then incomplete, and `status` empty. */
       readonly needs?: string | undefined;
+      /** @internal What `annotate` and `keepClaim` have found. Only a render with placeholders has it, because it is not masked. */
+      readonly selections?: readonly Selection[] | undefined;
       /** What the rules of `readyWhen` say. @default there are none */
       readonly verdicts?: readonly Verdict[] | undefined;
     }

@@ -15,7 +15,8 @@ export interface SampleEdit {
   readonly value: JsonValue | undefined;
 }
 
-interface Place {
+/** One value in a spec, with its schema. */
+export interface Place {
   readonly steps: Steps;
   readonly node: JsonObject;
   readonly value: JsonValue;
@@ -106,7 +107,12 @@ export class SpecSamples {
   }
 }
 
-function placesIn(schema: JsonObject, spec: JsonObject): readonly Place[] {
+/** Whether the author has not offered this value, as a default or as a choice. */
+export function isMadeUp({ node, value }: Place): boolean {
+  return typeof value !== "object" && typeof value !== "boolean" && node.enum === undefined && node.default !== value;
+}
+
+export function placesIn(schema: JsonObject, spec: JsonObject): readonly Place[] {
   const places: Place[] = [{ steps: [], node: schema, value: spec, isOptional: false }];
   for (const { steps, node, value } of places) {
     if (isJsonArray(value) && value[0] !== undefined)

@@ -1,16 +1,21 @@
 import { stat } from "node:fs/promises";
 import type { KindSpec } from "../../definition/kind-definition.ts";
-import { foreseeStalls, type NestedKind } from "../../render/foresee.ts";
+import { foresee, type NestedKind } from "../../render/foresee.ts";
 import type { Renderer } from "../../render/renderer.ts";
+import type { ChildChecker } from "../../render/trial/child-checker.ts";
 import { tryKind } from "../../render/trial.ts";
 import { findHelm } from "../helm/find-helm.ts";
 import { createRenderer } from "../sandbox/index.ts";
 import { readCached, writeCached } from "./cache.ts";
 
-/** The arguments of {@link tryKind}. */
 interface Trial {
   readonly kind: KindSpec;
+  /** See {@link tryKind}. */
   readonly isWhole: boolean;
+  /** The text of the module's own files. @default fewer mistyped names are found */
+  readonly source?: string | undefined;
+  /** `inputs` differs whenever the checker's verdicts may. @default children are not validated */
+  readonly checks?: { readonly inputs: unknown; load(): Promise<ChildChecker> } | undefined;
 }
 
 /** Tries each kind, and logs the warnings. A trial that depends only on its definitions and on helm runs once, and is then replayed. */
@@ -19,7 +24,7 @@ export async function logTrials(trials: readonly Trial[], log: (line: string) =>
   const sandbox = createRenderer({ log: (line) => line.startsWith("warning: ") && printed.push(line) });
   const helm = trials.some(({ kind }) => kind.charts) ? await identifyHelm() : undefined;
   const run = async (
-    { kind, isWhole }: Trial,
+    { kind, isWhole, source, checks }: Trial,
     nested: readonly NestedKind[],
     key: readonly unknown[],
   ): Promise<readonly string[]> => {
@@ -41,9 +46,12 @@ export async function logTrials(trials: readonly Trial[], log: (line: string) =>
     };
     const ofTexts = isWhole || kind.charts ? await tryKind(kind, renderer, isWhole) : [];
     const own = printed.splice(0);
-    const stalls = kind.charts && helm === undefined ? [] : await foreseeStalls(kind, renderer, nested);
+    const foreseen =
+      kind.charts && helm === undefined
+        ? []
+        : await foresee(kind, renderer, { nested, source, checker: await checks?.load() });
     printed.length = 0; // what the code says about made-up edits helps nobody
-    const lines = [...own, ...[...ofTexts, ...stalls].map((warning) => `warning: ${warning}`)];
+    const lines = [...own, ...[...ofTexts, ...foreseen].map((warning) => `warning: ${warning}`)];
     if (isRepeatable) writeCached(key, lines);
     return lines;
   };

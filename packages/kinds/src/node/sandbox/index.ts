@@ -3,7 +3,7 @@ import { type Compiled, createValue, isJsonObject, nestsDeeperThan, objectAt, sh
 import { SecretValues, withoutGeneratedValues } from "@slipway/objects/secrets";
 import type { Rendering } from "../../guest/protocol.ts";
 import { withUniqueValues } from "../../record/unique-values.ts";
-import type { Renderer, RenderResult } from "../../render/renderer.ts";
+import type { Renderer, RenderInput, RenderResult } from "../../render/renderer.ts";
 import type { ChartRenderer } from "../helm/chart-renderer.ts";
 import type { Effects } from "./host-calls.ts";
 import { Threads } from "./threads.ts";
@@ -57,7 +57,7 @@ export function createRenderer({ log, warmsUp }: RendererOptions = {}): Renderer
         return { outcome: "failed", message: mask(outcome.failure), ...(isNotAllowed && { isNotAllowed }) };
       }
       try {
-        return resultOf(JSON.parse(outcome.text), input.name, effects as Effects, mask);
+        return resultOf(JSON.parse(outcome.text), input, effects as Effects, mask);
       } catch {
         return { outcome: "failed", message: "the render's result is not a list of objects and a status." };
       }
@@ -95,8 +95,8 @@ function warmUp(threads: Threads): void {
 
 /** @throws if the module has changed the built-in objects that its result is made with. */
 function resultOf(
-  { children, status, needs, verdicts = [], used }: Rendering,
-  instance: string,
+  { children, status, needs, verdicts = [], used, selections }: Rendering,
+  { name: instance, hasPlaceholders }: RenderInput,
   effects: Effects,
   mask: (text: string) => string,
 ): RenderResult {
@@ -124,6 +124,7 @@ function resultOf(
     generated,
     observes: effects.observed.size > 0,
     asked: [...metadata.map((sort) => ({ sort })), ...effects.observed.values()],
+    ...(hasPlaceholders && selections && { selections }),
     ...(used === undefined && { isEarlyBundle: true }),
     ...(needs !== undefined && { needs: mask(`waiting for ${needs}`) }),
     ...(verdicts.length > 0 && {

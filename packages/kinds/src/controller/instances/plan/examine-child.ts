@@ -25,13 +25,13 @@ import { appliedBy, formatSteps, hasStatusCode, leavesOf } from "@slipway/object
 import { formerEntriesOf, withKeepMarkOf } from "../../../record/adoption-marks.ts";
 import { withLiveTemplateGuards } from "../../../record/keep-marks.ts";
 import { isForeignTo } from "../../../record/owners.ts";
+import { findGiveUpProblem } from "../../../render/given-up-fields.ts";
 import { causeOfChild } from "../cause/child-cause.ts";
 import { canCreateOnly } from "../cluster/create-only.ts";
 import { faultOf, isRetriedSilently, listingWith } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import type { ChildProblem } from "../status/refusals.ts";
 import { isDueAgain, runsAtEveryUpgrade, withPresentLabels } from "../workloads/job-runs.ts";
-import { findGiveUpProblem } from "./given-up-fields.ts";
 import { examineKeeping, findObstacle } from "./immutable-fields.ts";
 import { regainsField } from "./pruned-fields.ts";
 import { withKeysOfOthers } from "./selector-keys.ts";

@@ -16,6 +16,7 @@ import { controllerManager, instanceLabel, kindLabel, secretLabel } from "../../
 import { type ReconcileOutcome, stalled } from "../../../definition/outcome.ts";
 import { argumentsFor } from "../../../record/kubectl-arguments.ts";
 import { isSecondOwner } from "../../../record/second-owner.ts";
+import { secretsNotAllowed } from "../../../render/forbidden-child.ts";
 import { resourceName } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { confirmUndeleted } from "../cluster/spare-orphans.ts";
@@ -50,7 +51,7 @@ export async function readSecret(
   kind: RunningKind,
 ): Promise<{ readonly secret: KubernetesObject | undefined } | ReconcileOutcome> {
   if (!kind.state.definition.spec.creates.includes("secrets")) {
-    return stalled("NotAllowed", 'secret() saves its values in a Secret: add "secrets" to `creates`.');
+    return stalled("NotAllowed", secretsNotAllowed);
   }
   const ref = secretRefOf(parent);
   const secret = await kind.readChild(ref);

@@ -47,6 +47,17 @@ export function* findDefinitions({ named, programFolder }: DefinitionPlaces, rea
   if (existsSync(crds) && !named.includes(crds)) yield* search(crds);
 }
 
+/** The texts in which {@link findDefinitions} would look for a program's definitions. None of them is parsed. */
+export function textsWithDefinitions(programFolder: string): readonly string[] {
+  const texts: string[] = [];
+  const readManifests = (text: string): never[] => {
+    texts.push(text);
+    return [];
+  };
+  Array.from(findDefinitions({ named: [], programFolder }, { readManifests, warn() {} }));
+  return texts;
+}
+
 /** Definitions are read only when an object needs one, so a wrong path could go unnoticed. */
 export function assertReadable(path: string): void {
   list(path);

@@ -1,0 +1,46 @@
+import type { JsonObject } from "@slipway/objects";
+import { groupBy } from "@slipway/objects/facts";
+import type { Defect } from "./find-defects.ts";
+import type { Order } from "./order.ts";
+
+interface Retrial {
+  defectsOf(order: Order): readonly Defect[];
+  /** Other specs, in which a defect would vanish if this one were its cause. */
+  variantsOf(spec: JsonObject): readonly JsonObject[];
+  order(spec: JsonObject): Promise<Order>;
+}
+
+/** Returns a warning for each defect that is the code's own. Only a doubtful one costs further renders. */
+export async function confirmDefects(
+  kind: string,
+  orders: readonly Order[],
+  retrial: Retrial,
+): Promise<readonly string[]> {
+  const results = new Map<string, { order: Order; defects: readonly Defect[] }>();
+  const tried = new Set<string>();
+  const add = (order: Order): void => {
+    const key = JSON.stringify(order.spec);
+    if (!tried.has(key) && order.failure === undefined) results.set(key, { order, defects: retrial.defectsOf(order) });
+    tried.add(key);
+  };
+  const holds = ({ id, evidence, isExpectedIn }: Defect): boolean =>
+    [...results.values()].every(
+      ({ order, defects }) =>
+        !isExpectedIn?.(order) || defects.some((each) => each.id === id && each.evidence === evidence),
+    );
+  orders.forEach(add);
+  const found = [...results.values()].flatMap(({ order, defects }) =>
+    defects.map((each) => ({ ...each, spec: order.spec })),
+  );
+  const warnings: string[] = [];
+  for (const [id, alike] of groupBy(found, ({ id }) => id)) {
+    const defect = alike.find(({ isExpectedIn }) => isExpectedIn === undefined) ?? alike[0];
+    for (const spec of defect.isExpectedIn && holds(defect) ? retrial.variantsOf(defect.spec) : []) {
+      if (!tried.has(JSON.stringify(spec)) && holds(defect)) add(await retrial.order(spec));
+    }
+    if (!holds(defect)) continue;
+    const isAlways = [...results.values()].every(({ defects }) => defects.some((each) => each.id === id));
+    warnings.push(`${kind}, for ${isAlways ? "every spec that was tried" : "some specs"}: ${defect.message}`);
+  }
+  return warnings;
+}

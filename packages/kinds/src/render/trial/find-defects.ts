@@ -1,0 +1,158 @@
+/** Finds what is wrong with the result of one trial render, and how sure it is that the code is at fault and not the made-up spec. */
+import { createTarget, findMarkProblem, orderTargets, prepare } from "@slipway/deploy/engine";
+import {
+  builtInScope,
+  type Compiled,
+  isJsonObject,
+  type JsonValue,
+  jsonEquals,
+  type KubernetesObject,
+  parseApiVersion,
+  SlipwayError,
+} from "@slipway/objects";
+import { isHook, readField } from "@slipway/objects/facts";
+import type { StructuralSchema } from "@slipway/objects/schema";
+import type { KindSpec } from "../../definition/kind-definition.ts";
+import { isMadeUp, type Place, placesIn } from "../../schema/sample-edits.ts";
+import { describeChild, secretsNotAllowed } from "../forbidden-child.ts";
+import { findGiveUpProblem } from "../given-up-fields.ts";
+import { findForbiddenOffline } from "../offline.ts";
+import type { ChildChecker } from "./child-checker.ts";
+import type { Order } from "./order.ts";
+
+export interface Defect {
+  /** The same in each render that has this defect. */
+  readonly id: string;
+  readonly message: string;
+  /** Present if the spec may be at fault. The defect then counts only if each render that passes this test has it too. */
+  readonly isExpectedIn?: ((other: Order) => boolean) | undefined;
+  /** What has to be the same in those renders. */
+  readonly evidence?: string | undefined;
+}
+
+type Steps = Place["steps"];
+
+export function findDefects(order: Order, kind: KindSpec, checker: ChildChecker | undefined): readonly Defect[] {
+  const places = placesIn(kind.schema.spec, order.spec);
+  const namespace = kind.scope === "Cluster" ? "" : "default";
+  const invalid = checker?.check(order.children) ?? [];
+  const ofWhole = new Set(order.problems);
+  const defects = order.compiled.flatMap((compiled, index): readonly Defect[] => {
+    const child = order.children[index] as KubernetesObject; // the lists are parallel
+    const forbidden = [...findForbiddenOffline(kind, namespace, compiled)];
+    for (const message of forbidden) ofWhole.delete(message);
+    if (places.some((each) => isMadeUp(each) && (each.value === child.kind || each.value === child.apiVersion)))
+      return [];
+    const own = invalid.filter((each) => each.index === index);
+    const mark =
+      isStep(child) || own.some(({ field }) => field.startsWith("metadata"))
+        ? undefined
+        : (findMarkProblem(createTarget(child)) ?? findGiveUpProblem(child));
+    return [
+      ...forbidden.map((message, at) => ({ id: `${child.apiVersion} ${child.kind} ${at}`, message })),
+      ...(mark === undefined ? [] : [{ id: mark, message: `${describeChild(compiled)}: ${mark}` }]),
+      ...own.flatMap(
+        (problem) => judge(problem, { compiled, child, order, places, schema: checker?.schemaOf(child) }) ?? [],
+      ),
+    ];
+  });
+  if (defects.length + invalid.length + order.problems.length === 0)
+    for (const line of findUnprepared(order)) ofWhole.add(line);
+  if (order.hasSecrets && !kind.creates.includes("secrets"))
+    defects.push({ id: "secret()", message: secretsNotAllowed });
+  if (order.hasRead) return defects;
+  const isExpectedIn = places.some(isMadeUp) ? (): boolean => true : undefined;
+  return [...defects, ...Array.from(ofWhole, (message) => ({ id: message, message, isExpectedIn }))];
+}
+
+function isStep(child: KubernetesObject): boolean {
+  return isHook(child) || child.metadata.annotations?.["slipway/action"] !== undefined;
+}
+
+/** What a pass refuses before it writes anything, such as a dependency on no object. Every kind counts as served. */
+function findUnprepared({ children, compiled, isPartial }: Order): readonly string[] {
+  const kinds = children.map(({ apiVersion, kind }) => {
+    const type = { ...parseApiVersion(apiVersion), kind };
+    return { ...type, resource: "", verbs: [], namespaced: builtInScope(type) !== "Cluster" };
+  });
+  const plain = compiled.filter((_, index) => !isStep(children[index] as KubernetesObject)); // the lists are parallel
+  try {
+    const { targets } = prepare(plain, { set: { name: "sample", namespace: "default" }, kinds });
+    orderTargets(targets, new Map(), undefined, { isPartial: isPartial || plain.length < compiled.length });
+    return [];
+  } catch (error) {
+    if (!SlipwayError.isSlipwayError(error)) throw error;
+    return error.message.split("\n");
+  }
+}
+
+interface Subject {
+  readonly compiled: Compiled;
+  readonly child: KubernetesObject;
+  readonly schema: StructuralSchema | undefined;
+  readonly order: Order;
+  /** Those of the order's spec. */
+  readonly places: readonly Place[];
+}
+
+/** Returns `undefined` if the problem comes from a made-up value or from the empty cluster. */
+function judge(
+  { code, severity, field, fact }: ReturnType<ChildChecker["check"]>[number],
+  { compiled, child, schema, order, places }: Subject,
+): Defect | undefined {
+  const steps = stepsOf(field);
+  const value = readField(child, steps);
+  const message = [describeChild(compiled), field, fact].filter(Boolean).join(": ");
+  const line = `${compiled.location?.file}:${compiled.location?.line} ${child.kind}`;
+  const certain = { id: `${line} ${field.replaceAll(/\[\d+\]/g, "[]")} ${code}`, message };
+  const sources = places.filter((each) => jsonEquals(each.value, value));
+
+  if (steps.some((_, at) => isPassedOn(readField(child, steps.slice(0, at + 1)), places, code === "UNKNOWN_FIELD")))
+    return undefined;
+  if (code === "UNKNOWN_FIELD")
+    return steps.at(-1) === "key" || places.some((each) => each.value === steps.at(-1)) ? undefined : certain;
+  if (hasWrongType(value, steps, schema))
+    return sources.every(({ node }) => node.type !== undefined) ? certain : undefined;
+  if (sources.some(isMadeUp)) return undefined;
+  const isScalar = value !== undefined && typeof value !== "object";
+  if (order.hasRead && (!isScalar || !value || String(value).includes("undefined"))) return undefined;
+  if (severity === "warning" && order.isPartial) return undefined;
+  const isOffered = typeof value === "string" && sources.length > 0; // as a default, or in an enum
+  if (severity === "error" && (isOffered || !places.some(isMadeUp))) return certain;
+  const isExpectedIn = (other: Order): boolean =>
+    other.compiled.some(
+      ({ component }, index) =>
+        component === compiled.component && (!isScalar || readField(other.children[index] ?? {}, steps) !== undefined),
+    );
+  return { ...certain, isExpectedIn, evidence: JSON.stringify([fact, isScalar && value]) };
+}
+
+/** `spec.ports[0].name`, `limits[cpu]`, `limits["cpu"]`. */
+function stepsOf(field: string): Steps {
+  return Array.from(field.matchAll(/\[(\d+)\]|\["?([^\]"]*)"?\]|[^.[]+/g), ([name, index, key]) =>
+    index === undefined ? (key ?? name) : Number(index),
+  );
+}
+
+/**
+ * Whether a part of a child holds an object of the spec, whose fields need not go together.
+ *
+ * @param isFreeForm whether only an object counts whose names are made up too
+ */
+function isPassedOn(part: JsonValue | undefined, places: readonly Place[], isFreeForm: boolean): boolean {
+  if (!isJsonObject(part)) return false;
+  return places.some(({ value, node }) => {
+    if (!isJsonObject(value) || (isFreeForm && node.properties !== undefined)) return false;
+    const names = Object.keys(value);
+    return jsonEquals(part, value) || (names.length > 0 && names.every((name) => jsonEquals(part[name], value[name])));
+  });
+}
+
+function hasWrongType(value: JsonValue | undefined, steps: Steps, schema: StructuralSchema | undefined): boolean {
+  const wanted = steps.reduce((parent, step) => {
+    const member = parent?.items ?? parent?.properties.get(String(step)) ?? parent?.additionalProperties;
+    return typeof member === "object" ? member : undefined;
+  }, schema)?.type;
+  if (wanted === undefined || value === undefined || value === null) return false;
+  return (Array.isArray(value) ? "array" : typeof value) !== (wanted === "integer" ? "number" : wanted);
+}
