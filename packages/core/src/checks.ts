@@ -302,6 +302,7 @@ type NameRule = (name: string) => readonly string[];
 const nameRules: Readonly<Record<string, NameRule>> = {
   "/Namespace": dns1123Label,
   "/Service": dns1035Label,
+  "certificates.k8s.io/ClusterTrustBundle": pathSegment,
   "rbac.authorization.k8s.io/ClusterRole": pathSegment,
   "rbac.authorization.k8s.io/ClusterRoleBinding": pathSegment,
   "rbac.authorization.k8s.io/Role": pathSegment,

@@ -1,6 +1,7 @@
 import { refuseAllowing } from "@slipway/inputs";
 import { checkInput } from "@slipway/inputs/check";
 import { kubernetesRelease, SlipwayError } from "@slipway/objects";
+import { nextKubernetesVersion } from "@slipway/objects/internal";
 import { Option } from "commander";
 import type { CliCommand } from "../command.ts";
 import { addEnvironmentFlags } from "../environment/flags.ts";
@@ -25,7 +26,9 @@ export const checkCommand: CliCommand = {
       .option("--schemas <path>", "file, folder or URL with definitions of custom kinds; may be repeated", collect)
       .option("--strict", "exit with 1 on warnings too")
       .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml"]).default("text"))
-      .description(`Validate objects without a cluster, by the rules of ${kubernetesRelease}. Exits with 1 on errors.`)
+      .description(
+        `Validate objects without a cluster, by the rules of ${kubernetesRelease} and ${nextKubernetesVersion}. Exits with 1 on errors.`,
+      )
       .addHelpText(
         "after",
         "\nExamples:\n  slipway check manifests/ -R\n  slipway check main.ts -o json\n" +

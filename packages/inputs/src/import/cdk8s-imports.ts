@@ -1,15 +1,8 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import {
-  formatJson,
-  isJsonArray,
-  type JsonValue,
-  kubernetesRelease,
-  memberAt,
-  SlipwayError,
-  textAt,
-} from "@slipway/objects";
+import { formatJson, isJsonArray, type JsonValue, memberAt, SlipwayError, textAt } from "@slipway/objects";
 import { shellWord } from "@slipway/objects/facts";
+import { nextKubernetesVersion } from "@slipway/objects/internal";
 import { readTextFileSync } from "@slipway/objects/node";
 import { readYaml } from "@slipway/objects/yaml";
 import type { InputHost } from "../host.ts";
@@ -76,8 +69,10 @@ export function sourceOf(entry: JsonValue, warn: (fact: string) => void): Import
   if (prefix !== undefined) warn("the name before := has no effect, because files are named by group and version.");
   const [isBuiltIn, version] = /^k8s(?:@v?(\d+\.\d+).*)?$/.exec(path) ?? [];
   if (isBuiltIn !== undefined) {
-    if (version !== undefined && /\d+\.\d+/.exec(kubernetesRelease)?.[0] !== version)
-      warn(`the built-in kinds are those of ${kubernetesRelease}, and may have fields that ${version} lacks.`);
+    if (version !== undefined && version !== nextKubernetesVersion)
+      warn(
+        `the built-in kinds are those of Kubernetes ${nextKubernetesVersion}, and may have fields that ${version} lacks.`,
+      );
     return undefined;
   }
   if (path.startsWith("github:")) {

@@ -5,7 +5,7 @@ import type { Capabilities } from "../definition/kind-definition.ts";
 
 /** Without arguments, these are the capabilities of the Kubernetes version that objects are checked against. */
 export function capabilitiesOf(
-  kinds: readonly GroupVersionKind[] = kubernetesKinds(),
+  kinds: readonly GroupVersionKind[] = kubernetesKinds().filter(({ isOfNextRelease }) => !isOfNextRelease),
   kubeVersion: string = kubernetesVersion,
 ): Capabilities {
   const names = kinds.flatMap(({ group, version, kind }) => {

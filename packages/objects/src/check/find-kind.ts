@@ -38,8 +38,8 @@ export function findKind(apiVersion: unknown, name: unknown): KindFinding {
     );
   }
   const ofGroup = kinds.filter((each) => each.group === group);
-  if (ofGroup.length === 0 && group.includes(".")) return { is: "custom" };
   if (builtInScope({ group, kind: name }) !== undefined && !/^v\d+$/.test(version)) return { is: "uncertain" };
+  if (ofGroup.length === 0 && group.includes(".")) return { is: "custom" };
   const fact = `${kubernetesRelease} has no ${name} in ${apiVersion}.`;
   if (successor !== undefined) {
     return wrong("UNKNOWN_KIND", "apiVersion", `${fact} Write ${apiVersionOf(successor)}.`);
@@ -59,7 +59,8 @@ export function findMisspelledGroup(
   name: string,
 ): (FieldProblem & Pick<ObjectProblem, "severity">) | undefined {
   const { group } = parseApiVersion(apiVersion);
-  const namesakes = kubernetesKinds().filter(({ kind }) => kind === name);
+  // The newest kinds may still be in use as the CRDs that they come from, as StorageVersionMigration is in migration.k8s.io.
+  const namesakes = kubernetesKinds().filter(({ kind, isOfNextRelease }) => kind === name && !isOfNextRelease);
   const isReserved = reservedDomain.test(group);
   const stem = (text: string): string => (isReserved ? text.replace(reservedDomain, "") : text);
   const near = namesakes.find((each) => suggest(stem(each.group), [stem(group)]) !== undefined);

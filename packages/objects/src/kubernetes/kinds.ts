@@ -31,6 +31,8 @@ export interface KubernetesKind {
   /** What `kubectl get` shows. Absent: the name and the time of creation. */
   readonly columns?: readonly KubernetesColumn[] | undefined;
   readonly subresources: readonly KubernetesSubresource[];
+  /** Whether Kubernetes serves it only from the release after `kubernetesRelease` on. @default false */
+  readonly isOfNextRelease?: boolean | undefined;
 }
 
 export interface KubernetesSubresource {

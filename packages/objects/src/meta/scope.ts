@@ -10,7 +10,7 @@ interface GroupScopes {
   readonly cluster?: string;
 }
 
-/** The kinds that kube-apiserver 1.36.3 serves with all versions and features enabled, by group. */
+/** The kinds that kube-apiserver 1.37.3 serves with all versions and features enabled, by group. */
 const builtIns: Readonly<Record<string, GroupScopes>> = {
   "": {
     namespaced:
@@ -40,6 +40,7 @@ const builtIns: Readonly<Record<string, GroupScopes>> = {
   "events.k8s.io": { namespaced: "Event" },
   "flowcontrol.apiserver.k8s.io": { cluster: "FlowSchema PriorityLevelConfiguration" },
   "internal.apiserver.k8s.io": { cluster: "StorageVersion" },
+  "lifecycle.k8s.io": { namespaced: "Eviction EvictionRequest" },
   "networking.k8s.io": { namespaced: "Ingress NetworkPolicy", cluster: "IPAddress IngressClass ServiceCIDR" },
   "node.k8s.io": { cluster: "RuntimeClass" },
   policy: { namespaced: "PodDisruptionBudget" },
@@ -48,7 +49,7 @@ const builtIns: Readonly<Record<string, GroupScopes>> = {
     namespaced: "ResourceClaim ResourceClaimTemplate",
     cluster: "DeviceClass DeviceTaintRule ResourcePoolStatusRequest ResourceSlice",
   },
-  "scheduling.k8s.io": { namespaced: "PodGroup Workload", cluster: "PriorityClass" },
+  "scheduling.k8s.io": { namespaced: "CompositePodGroup PodGroup Workload", cluster: "PriorityClass" },
   "storage.k8s.io": {
     namespaced: "CSIStorageCapacity",
     cluster: "CSIDriver CSINode StorageClass VolumeAttachment VolumeAttributesClass",

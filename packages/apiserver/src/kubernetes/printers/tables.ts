@@ -507,6 +507,13 @@ const cells: Readonly<Record<string, Cells>> = {
     },
     Condition: requestState,
   },
+  "certificates.v1.ClusterTrustBundle": { SignerName: text("spec.signerName", "<none>") },
+  "certificates.v1.PodCertificateRequest": {
+    PodName: text("spec.podName"),
+    ServiceAccountName: text("spec.serviceAccountName"),
+    NodeName: text("spec.nodeName"),
+    SignerName: text("spec.signerName"),
+  },
   "coordination.v1.Lease": { Holder: text("spec.holderIdentity") },
   "core.v1.ConfigMap": { Data: (object) => size(object.data) + size(object.binaryData) },
   "core.v1.Endpoints": { Endpoints: endpointsText },
@@ -586,6 +593,11 @@ const cells: Readonly<Record<string, Cells>> = {
   },
   "rbac.v1.ClusterRoleBinding": bindingCells,
   "rbac.v1.RoleBinding": bindingCells,
+  "resource.v1.DeviceTaintRule": {
+    Key: text("spec.taint.key"),
+    Value: text("spec.taint.value"),
+    Effect: text("spec.taint.effect"),
+  },
   "resource.v1.ResourceClaim": { State: claimState },
   "resource.v1.ResourceSlice": {
     Node: text("spec.nodeName", "<unset>"),
@@ -623,4 +635,5 @@ const cells: Readonly<Record<string, Cells>> = {
     Attached: flag("status.attached"),
   },
   "storage.v1.VolumeAttributesClass": { DriverName: text("driverName") },
+  "storagemigration.v1.StorageVersionMigration": { Resource: text("spec.resource.resource") },
 };

@@ -148,7 +148,8 @@ function autoscalerErrors({ spec }: KubernetesObject): FieldError[] {
   const own = objectAt(spec);
   const [least, most] = [numberAt(own, "minReplicas"), numberAt(own, "maxReplicas") ?? 0];
   const errors: FieldError[] = [];
-  if (least !== undefined && least < 1)
+  const scalesToZero = objectsAt(own, "metrics").some(({ type }) => type === "Object" || type === "External");
+  if (least !== undefined && least < 1 && !(least === 0 && scalesToZero))
     errors.push(invalidValue("spec.minReplicas", least, "must be greater than or equal to 1"));
   if (most === 0) errors.push(missing("spec.maxReplicas", "must be set and greater than 0"));
   else if (most < 0) errors.push(invalidValue("spec.maxReplicas", most, "must be greater than or equal to 1"));
@@ -157,7 +158,6 @@ function autoscalerErrors({ spec }: KubernetesObject): FieldError[] {
   }
   append(errors, scaleTargetErrors(own), each("metrics", metric)(own, "spec"));
   append(errors, inside("behavior", inside("scaleUp", scalingRules), inside("scaleDown", scalingRules))(own, "spec"));
-  const scalesToZero = objectsAt(own, "metrics").some(({ type }) => type === "Object" || type === "External");
   const detail = "must specify at least one Object or External metric to support scaling to zero replicas";
   return least === 0 && !scalesToZero ? [...errors, forbidden("spec.metrics", detail)] : errors;
 }

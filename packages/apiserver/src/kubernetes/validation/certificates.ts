@@ -136,7 +136,21 @@ function requestStatusErrors(request: KubernetesObject, old: KubernetesObject): 
   ];
 }
 
+/** The certificates themselves are not read. */
+function trustBundleErrors({ metadata: { name = "" }, spec }: KubernetesObject): FieldError[] {
+  const signer = textAt(spec, "signerName");
+  const prefix = signer && `${signer.replaceAll("/", ":")}:`;
+  const problems = name.startsWith(prefix)
+    ? dns1123Subdomain(name.slice(prefix.length))
+    : [`must begin with ${prefix}, after its signer`];
+  return [
+    ...problems.map((detail) => invalidValue("metadata.name", name, detail)),
+    ...(signer === "" ? [] : signerErrors(signer)),
+  ];
+}
+
 export const certificatesRules: Readonly<Record<string, KindRules>> = {
+  "certificates.v1.ClusterTrustBundle": { name: pathSegmentProblems, validate: trustBundleErrors },
   "certificates.v1.CertificateSigningRequest": {
     name: pathSegmentProblems,
     prepareForCreate: withRequester,

@@ -39,6 +39,16 @@ export function gatedFieldFilter(type: string): (object: KubernetesObject, old?:
     paths.filter((path) => has(object, path) && !has(old, path)).reduce<JsonValue>(without, object) as KubernetesObject;
 }
 
+/**
+ * A server refuses a StatefulSet's strategy `Recreate` unless a gate of Kubernetes 1.37 is on. A check without a cluster cannot know
+ * that, so it judges the object as one with `OnDelete`, which has the same rules.
+ */
+export function withoutGatedValues(object: KubernetesObject, type: string): KubernetesObject {
+  const path = ["spec", "updateStrategy", "type"];
+  if (type !== "apps.v1.StatefulSet" || valueAt(object, ...path) !== "Recreate") return object;
+  return withValueAt(object, path, "OnDelete") as KubernetesObject; // the same identity
+}
+
 function has(value: JsonValue | undefined, path: readonly string[], depth = 0): boolean {
   const name = path[depth];
   if (value === undefined || name === undefined) return value !== undefined;

@@ -10,6 +10,7 @@ import type { KubernetesKind } from "@slipway/objects/kubernetes";
 import { readTypedObject, TypedObjectError } from "../../generic/go/typed-object.ts";
 import { validateMetadata } from "../../generic/registry/metadata.ts";
 import type { ObjectRules } from "../../generic/registry/own-lifecycle.ts";
+import { withoutGatedValues } from "./feature-gates.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { kindRules, objectRules } from "./object-rules.ts";
 
@@ -37,7 +38,7 @@ export function findBuiltInErrors(
     const { namespace = "default", ...rest } = read.metadata;
     const { generateName, name = generateName && `${generateName}00000` } = rest;
     const metadata = { ...rest, ...(name && { name }), ...(namespaced && { namespace }) };
-    const created = rules.prepareForCreate({ ...read, metadata }, nobody);
+    const created = rules.prepareForCreate(withoutGatedValues({ ...read, metadata }, type), nobody);
     const errors = [
       ...validateMetadata(created.metadata, { namespaced, name: rules.name }),
       ...rules.validate(created),

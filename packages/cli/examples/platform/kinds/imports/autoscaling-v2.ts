@@ -32,6 +32,7 @@ export interface HorizontalPodAutoscalerCondition {
   readonly lastTransitionTime?: string;
   readonly reason?: string;
   readonly message?: string;
+  readonly observedGeneration?: number;
 }
 
 export interface MetricStatus {

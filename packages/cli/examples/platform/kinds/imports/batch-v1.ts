@@ -3,6 +3,7 @@ import { ApiObject, type ApiObjectMetadata } from "slipway/core";
 import type { Construct } from "constructs";
 import type * as core_v1 from "./core-v1.js";
 import type * as meta_v1 from "./meta-v1.js";
+import type * as scheduling_v1alpha3 from "./scheduling-v1alpha3.js";
 
 export class Job extends ApiObject {
   /** Only a type: what `observed` returns for this object in a kind. */
@@ -72,6 +73,14 @@ export interface JobSpec {
   readonly suspend?: boolean;
   readonly podReplacementPolicy?: string;
   readonly managedBy?: string;
+  readonly scheduling?: JobSchedulingConfiguration;
+}
+
+export interface JobSchedulingConfiguration {
+  readonly schedulingPolicy?: scheduling_v1alpha3.WorkloadPodGroupSchedulingPolicy;
+  readonly schedulingConstraints?: scheduling_v1alpha3.WorkloadPodGroupSchedulingConstraints;
+  readonly disruptionMode?: scheduling_v1alpha3.WorkloadPodGroupDisruptionMode;
+  readonly resourceClaims?: readonly (scheduling_v1alpha3.WorkloadPodGroupResourceClaim)[];
 }
 
 export interface SuccessPolicy {

@@ -462,6 +462,12 @@ export interface PodSpec {
   readonly resources?: ResourceRequirements;
   readonly hostnameOverride?: string;
   readonly schedulingGroup?: PodSchedulingGroup;
+  readonly evictionResponders?: readonly (EvictionResponder)[];
+}
+
+export interface EvictionResponder {
+  readonly name: string;
+  readonly priority: number;
 }
 
 export interface PodSchedulingGroup {
@@ -690,6 +696,7 @@ export interface HTTPGetAction {
   readonly host?: string;
   readonly scheme?: string;
   readonly httpHeaders?: readonly (HTTPHeader)[];
+  readonly protocol?: string;
 }
 
 export interface HTTPHeader {
@@ -717,6 +724,7 @@ export interface Probe {
 export interface GRPCAction {
   readonly port: number;
   readonly service?: string;
+  readonly mode?: string;
 }
 
 export interface VolumeDevice {
@@ -732,6 +740,7 @@ export interface VolumeMount {
   readonly subPath?: string;
   readonly mountPropagation?: string;
   readonly subPathExpr?: string;
+  readonly bindMountOptions?: readonly (string)[];
 }
 
 export interface ContainerRestartRule {
@@ -949,6 +958,7 @@ export interface ScaleIOVolumeSource {
 export interface ProjectedVolumeSource {
   readonly sources?: readonly (VolumeProjection)[];
   readonly defaultMode?: number;
+  readonly defaultUser?: number;
 }
 
 export interface VolumeProjection {
@@ -968,6 +978,7 @@ export interface PodCertificateProjection {
   readonly keyPath?: string;
   readonly certificateChainPath?: string;
   readonly userAnnotations?: { readonly [key: string]: string };
+  readonly user?: number;
 }
 
 export interface ClusterTrustBundleProjection {
@@ -976,12 +987,14 @@ export interface ClusterTrustBundleProjection {
   readonly labelSelector?: meta_v1.LabelSelector;
   readonly optional?: boolean;
   readonly path: string;
+  readonly user?: number;
 }
 
 export interface ServiceAccountTokenProjection {
   readonly audience?: string;
   readonly expirationSeconds?: number;
   readonly path: string;
+  readonly user?: number;
 }
 
 export interface ConfigMapProjection {
@@ -994,6 +1007,7 @@ export interface KeyToPath {
   readonly key: string;
   readonly path: string;
   readonly mode?: number;
+  readonly user?: number;
 }
 
 export interface DownwardAPIProjection {
@@ -1005,6 +1019,7 @@ export interface DownwardAPIVolumeFile {
   readonly fieldRef?: ObjectFieldSelector;
   readonly resourceFieldRef?: ResourceFieldSelector;
   readonly mode?: number;
+  readonly user?: number;
 }
 
 export interface SecretProjection {
@@ -1018,6 +1033,7 @@ export interface ConfigMapVolumeSource {
   readonly items?: readonly (KeyToPath)[];
   readonly defaultMode?: number;
   readonly optional?: boolean;
+  readonly defaultUser?: number;
 }
 
 export interface AzureFileVolumeSource {
@@ -1029,6 +1045,7 @@ export interface AzureFileVolumeSource {
 export interface DownwardAPIVolumeSource {
   readonly items?: readonly (DownwardAPIVolumeFile)[];
   readonly defaultMode?: number;
+  readonly defaultUser?: number;
 }
 
 export interface CephFSVolumeSource {
@@ -1096,6 +1113,7 @@ export interface SecretVolumeSource {
   readonly items?: readonly (KeyToPath)[];
   readonly defaultMode?: number;
   readonly optional?: boolean;
+  readonly defaultUser?: number;
 }
 
 export interface GitRepoVolumeSource {
@@ -1107,6 +1125,7 @@ export interface GitRepoVolumeSource {
 export interface EmptyDirVolumeSource {
   readonly medium?: string;
   readonly sizeLimit?: string | number;
+  readonly mode?: number;
 }
 
 export interface EventSource {
@@ -1128,6 +1147,18 @@ export interface PersistentVolumeClaimStatus {
   readonly allocatedResourceStatuses?: { readonly [key: string]: string };
   readonly currentVolumeAttributesClassName?: string;
   readonly modifyVolumeStatus?: ModifyVolumeStatus;
+  readonly healthStatus?: VolumeHealthStatus;
+}
+
+export interface VolumeHealthStatus {
+  readonly healthConditions?: readonly (VolumeHealthCondition)[];
+  readonly lastTransitionTime?: string;
+}
+
+export interface VolumeHealthCondition {
+  readonly status: string;
+  readonly reason: string;
+  readonly message?: string;
 }
 
 export interface ModifyVolumeStatus {
@@ -1313,12 +1344,32 @@ export interface PodStatus {
   readonly allocatedResources?: { readonly [key: string]: string | number };
   readonly resources?: ResourceRequirements;
   readonly nodeAllocatableResourceClaimStatuses?: readonly (NodeAllocatableResourceClaimStatus)[];
+  readonly volumeHealth?: readonly (PodVolumeHealth)[];
+}
+
+export interface PodVolumeHealth {
+  readonly name: string;
+  readonly healthConditions?: readonly (VolumeHealthCondition)[];
+  readonly lastTransitionTime?: string;
 }
 
 export interface NodeAllocatableResourceClaimStatus {
   readonly resourceClaimName: string;
   readonly containers?: readonly (string)[];
   readonly resources: { readonly [key: string]: string | number };
+  readonly mapping?: readonly (NodeAllocatableMappedResources)[];
+  readonly overhead?: readonly (NodeAllocatableOverheadResources)[];
+}
+
+export interface NodeAllocatableOverheadResources {
+  readonly name: string;
+  readonly perPod?: string | number;
+  readonly perContainer?: string | number;
+}
+
+export interface NodeAllocatableMappedResources {
+  readonly name: string;
+  readonly quantity: string | number;
 }
 
 export interface PodExtendedResourceClaimStatus {
@@ -1524,6 +1575,7 @@ export interface NodeSystemInfo {
   readonly operatingSystem: string;
   readonly architecture: string;
   readonly swap?: NodeSwapStatus;
+  readonly runningInUserNamespace?: boolean;
 }
 
 export interface NodeSwapStatus {
@@ -1560,6 +1612,11 @@ export interface NodeSpec {
   readonly taints?: readonly (Taint)[];
   readonly configSource?: NodeConfigSource;
   readonly externalID?: string;
+  readonly podPreemptionPolicy?: NodePodPreemptionPolicy;
+}
+
+export interface NodePodPreemptionPolicy {
+  readonly disableResizePreemption?: readonly (string)[];
 }
 
 export interface Taint {
