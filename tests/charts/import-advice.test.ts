@@ -1,5 +1,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { defineHelmChart, Testing } from "@slipway/core";
+import { importChart as importWith } from "@slipway/inputs/import";
 import { describe, expect, test } from "vitest";
 import { helm, useShopChart } from "./shop-chart.ts";
 
@@ -148,7 +150,7 @@ describe.skipIf(helm === undefined)("what import finds by rendering (needs helm)
     expect(existsSync(record("many"))).toBe(false);
   });
 
-  test("a default is a credential if a Secret holds it, whatever its name", async () => {
+  test("a default is a credential by its name or its place, and the rest of a Secret is only mentioned", async () => {
     const { stderr } = await importChart(
       "shared",
       1,
@@ -171,8 +173,8 @@ users: [{ name: jane, code: xyz }], tls: { secret: certs }, unusedPassword: sesa
         object("Pod", "spec: { volumes: [{ name: a, secret: { secretName: {{ .Values.tls.secret }} } }] }"),
       { "given.yaml": "mine: b" },
     );
-    expect(stderr).toContain("default passwords: passcode, pin, encoded, db.word, users[0].code, fallback. Every");
-    expect(stderr).toContain("look like names or settings: db.host, user. If");
+    expect(stderr).toContain("default passwords: passcode, db.word. Every");
+    expect(stderr).toContain("other defaults: pin, encoded, users[0].code, fallback. If");
   });
 
   test("random output and fixed names come with the values that cure them, and these do", async () => {
@@ -190,7 +192,7 @@ ${object("LimitRange", "", "limits")}{{ end }}`;
       "In a kind, pass secret() for auth.word, and set rolls to false. No value was found that cures ConfigMap/release-name data.always, so",
     );
     expect(stderr).toContain(
-      "so put the instance's name into account, serviceName, and set scoped to true. No value was found that cures LimitRange/limits, so",
+      "so put the instance's name into account, serviceName, and set scoped to true. Give each of those values another ending. No value was found that cures LimitRange/limits, so",
     );
     const given = { "given.yaml": "{ auth: { word: a }, rolls: false, scoped: true }" };
     const cured = await importChart("cures", 1, values, template, given);
@@ -208,7 +210,131 @@ ${object("LimitRange", "", "limits")}{{ end }}`;
 ${object("Secret", 'data: { key: {{ genPrivateKey "ecdsa" | b64enc }} }', "{{ .Release.Name }}-tls")}
 {{ else }}# {{ required "name the file" .Values.tls.file }}{{ end }}`,
     );
-    expect(stderr).toContain("In a kind, pass secret() for word, and set tls.ownSecret, tls.file.\n");
+    expect(stderr).toContain("In a kind, pass secret() for word, and set tls.ownSecret, and set tls.file.\n");
+  });
+
+  const podWith = (container: string, more = "") =>
+    object("Pod", `spec: { containers: [{ name: web, ${container} }], ${more} }`);
+
+  test("default logins are found outside Secrets, and secret() is advised only where any text will do", async () => {
+    const { stderr } = await importChart(
+      "logins",
+      1,
+      `{ accounts: [{ secretKey: letmein }], word: sesame, ui: { password: hidden }, shortToken: abcd, rawPassword: c2VzYW1l,
+dbPassword: twice, url: "db://app:twice@db", adminPassword: $2a$10$abc, passwordPolicy: strict, line: "", token: "" }`,
+      settings({
+        script: "add {{ (first .Values.accounts).secretKey }} {{ .Values.shortToken }} {{ .Values.passwordPolicy }}",
+        sum: "{{ sha1sum .Values.ui.password }}",
+        url: "{{ .Values.url }}",
+        logins: "{{ .Values.dbPassword }} {{ .Values.adminPassword }}",
+      }) +
+        object(
+          "Secret",
+          `data: { a: {{ .Values.rawPassword }} }\nstringData: { b: '{{ .Values.line | default (print "u:$2a$10$" (randAlpha 9)) }}', c: '{{ .Values.token | default uuidv4 }}' }`,
+        ) +
+        podWith('args: ["--password={{ .Values.word }}"], env: [{ name: ROOT_PASSWORD, value: toor }]'),
+      { "values.schema.json": JSON.stringify({ properties: { shortToken: { maxLength: 4 } } }) },
+    );
+    expect(stderr).toContain("default passwords: accounts[0].secretKey, word, ui.password. Every");
+    expect(stderr).toContain(
+      "credentials: shortToken, rawPassword, dbPassword, url, adminPassword, Pod/release-name spec.containers[web].env[ROOT_PASSWORD].value.",
+    );
+    expect(stderr).toContain("generates: token (a UUID), line (a bcrypt hash");
+    expect(stderr).not.toMatch(/In a kind, pass|passwordPolicy|letmein|toor/);
+  });
+
+  test("a new name comes with the values that hold the old one, and is not advised if an address or image would break", async () => {
+    const { stderr } = await importChart(
+      "addresses",
+      1,
+      '{ index: search, indexUrl: "http://search:9000", queue: jobs, program: cache }',
+      ["index", "queue", "program"].map((key) => object("Service", "", `{{ .Values.${key} }}`)).join("") +
+        podWith(
+          'image: {{ .Values.program }}, args: ["{{ .Values.indexUrl }}"], env: [{ name: QUEUE, value: jobs.default.svc }]',
+        ),
+    );
+    expect(stderr).toContain(
+      "name into index, and put the new name of Service/search into indexUrl. No value was found that cures Service/jobs, Service/cache,",
+    );
+    expect(stderr).toContain("env[QUEUE].value would point at nothing");
+  });
+
+  test("no cure takes away what a pod mounts", async () => {
+    const { stderr } = await importChart(
+      "mounts",
+      1,
+      "{ create: true, tls: true, withKey: true }",
+      `{{ if and .Values.create .Values.tls }}\n${object("Secret", "stringData: { {{ if .Values.withKey }}key: {{ randAlpha 9 }}{{ end }} }")}{{ end }}\n${podWith("image: a", "volumes: [{{ if .Values.tls }}{ name: a, secret: { secretName: {{ .Release.Name }} } }{{ end }}]")}`,
+    );
+    expect(stderr).toContain("No value was found that cures this");
+    expect(stderr).not.toContain("drop()");
+  });
+
+  const withStore = (name: string, version: number, values: string, template: string) => ({
+    "Chart.yaml": `apiVersion: v2\nname: ${name}\nversion: ${version}.0.0\ndependencies: [{ name: store, version: 1.0.0, alias: db, condition: db.enabled }]`,
+    "charts/store/Chart.yaml": "apiVersion: v2\nname: store\nversion: 1.0.0",
+    "charts/store/values.yaml": values,
+    "charts/store/templates/all.yaml": template,
+  });
+
+  test("a subchart that is imported alone keeps its parent's values and its alias", async () => {
+    const template = settings({ all: "{{ .Chart.Name }} {{ toJson .Values.engine }} {{ .Values.global.zone }}" });
+    const files = {
+      ...withStore("parent", 1, "engine: { major: 17, mode: a, size: 1 }", template),
+      "values.yaml": "{ db: { engine: { major: 15, mode: null } }, global: { zone: west } }",
+    };
+    for (const [path, text] of Object.entries(files)) folder.write(`parent/${path}`, text);
+    expect((await slipway("import", "parent/charts/store")).stderr).toContain(
+      "parent's values as defaults: the name db, engine, global.",
+    );
+    const Store = defineHelmChart(
+      /data:application[^"]*/.exec(readFileSync(join(folder.path, "imports/store.ts"), "utf8"))?.[0] ?? "",
+    );
+    const chart = Testing.chart();
+    new Store(chart, "store", {});
+    expect(Testing.synth(chart)).toMatchObject([{ data: { all: 'db {"major":15,"size":1} west' } }]);
+  });
+
+  test("a subchart is left out until it is switched on, and then its switches take few renders", async () => {
+    const keys = Array.from({ length: 30 }, (_, index) => `switch${index}`);
+    const read = settings(Object.fromEntries(keys.slice(1).map((key) => [key, `{{ .Values.${key} }}`])));
+    const off = "db: { enabled: false }";
+    await importChart("off", 1, off, "", withStore("off", 1, keys.map((key) => `${key}: true`).join("\n"), read));
+    const next = withStore("off", 2, "", settings({ a: '{{ lookup "v1" "Pod" "" "" }}' }));
+    const skipped = await importChart("off", 2, off, "", next);
+    expect(skipped.stderr).toBe("");
+    expect(topic(skipped.stdout, "Not judged")).toEqual(["db"]);
+    const before = runs().length;
+    const { stdout, stderr } = await importChart("off", 2, off, "", { ...next, "given.yaml": "db: { enabled: true }" });
+    expect(stderr).toContain("it calls lookup");
+    expect(topic(stdout, "Values that are gone").join(", ")).toBe(
+      keys
+        .slice(1)
+        .map((key) => `db.${key}`)
+        .join(", "),
+    );
+    expect(runs().length - before).toBeLessThan(15);
+  });
+
+  test("the class and the record of the earlier version come before the examination, which reports its progress", async () => {
+    await importChart("early", 1, "", settings({ a: "b" }));
+    folder.write("early/Chart.yaml", "apiVersion: v2\nname: early\nversion: 2.0.0\n");
+    const events: unknown[] = [];
+    await importWith(
+      "early",
+      {
+        output: "imports",
+        onModule: async ({ file, earlier }) => void events.push(file, earlier?.file),
+        onProgress: (count) => events.push(count),
+      },
+      {
+        cwd: folder.path,
+        env: { PATH: process.env.PATH, HOME: folder.path },
+        interrupted: new AbortController().signal,
+        warn() {},
+      },
+    );
+    expect(events.slice(0, 5)).toEqual([1, "early.ts", ".earlier/early.json", 2, 3]);
   });
 
   test("a comparison that could not be made is made later, also with a further version", async () => {

@@ -72,23 +72,50 @@ async function importAll(paths: readonly string[], flags: Flags, host: CliHost):
   const others = paths.filter((path) => !charts.includes(path) || holdsDefinitions(resolve(host.cwd, path)));
   const inputHost = inputHostOf(host);
   for (const chart of charts) {
-    const imported = await importChart(chart, flags, inputHost).catch((error: unknown) => {
+    await importOneChart(chart, flags, host).catch((error: unknown) => {
       if (!others.includes(chart) || !SlipwayError.isSlipwayError(error)) throw error;
       // After a mere warning, the module of the earlier import would be published as if it were the new one.
       if (flags.values !== undefined || wasImported(chart, flags, host.cwd)) throw error;
       inputHost.warn(`only the chart's definitions are imported. ${error.message}`);
     });
-    if (imported === undefined) continue;
-    const { file, text, advice, earlier } = imported;
-    await writeTypes(
-      resolve(host.cwd, flags.output),
-      new Map([...(earlier ? [[earlier.file, earlier.text] as const] : []), [file, text]]),
-    );
-    host.stdout.write(`${file}\n${advice}`);
   }
   return charts.length > 0 && others.length === 0 && !namesCluster(flags)
     ? exitCodes.success
     : importTypes(others, flags, host);
+}
+
+/** Without a terminal, progress takes a line for this many renders. */
+const rendersPerLine = 20;
+
+async function importOneChart(path: string, flags: Flags, host: CliHost): Promise<void> {
+  const write = async (module: { file: string; text: string | undefined } | undefined): Promise<void> =>
+    module && writeTypes(resolve(host.cwd, flags.output), new Map([[module.file, module.text]]));
+  const show = (text: string): void => void (host.isInteractive && host.stderr.write(`\r\x1b[K${text}`));
+  const inputHost = inputHostOf(host);
+  const warn = (message: string): void => {
+    show("");
+    inputHost.warn(message);
+  };
+  const { advice, earlier } = await importChart(
+    path,
+    {
+      ...flags,
+      async onModule(module) {
+        await write(module.earlier);
+        await write(module);
+        show("");
+        host.stdout.write(`${module.file}\n`);
+      },
+      onProgress(renders) {
+        const text = `Examining the chart: trial render ${renders}`;
+        if (host.isInteractive) show(text);
+        else if (renders % rendersPerLine === 0) host.stderr.write(`${text}\n`);
+      },
+    },
+    { ...inputHost, warn },
+  ).finally(() => show(""));
+  await write(earlier);
+  host.stdout.write(advice);
 }
 
 function namesCluster({ cluster, context, kubeconfig }: Flags): boolean {

@@ -1,10 +1,10 @@
 /** What will matter when the next version of a chart takes the place of the one that was imported. */
 import { diffObjects, type JsonObject, type KubernetesObject, memberAt, objectAt, textAt } from "@slipway/objects";
-import { formatValues, gainedRights, immutableDifferences, isHook } from "@slipway/objects/facts";
+import { formatValues, gainedRights, groupBy, immutableDifferences, isHook } from "@slipway/objects/facts";
 import { andMore } from "@slipway/objects/internal";
 import { resourceOf, rulesFor } from "./chart-advice.ts";
 import { byName } from "./chart-trial.ts";
-import { findGoneValues, type GoneValue } from "./probe/gone-values.ts";
+import { findGoneValues, type GoneValue, skippedSubcharts } from "./probe/gone-values.ts";
 import type { Prober } from "./probe/prober.ts";
 
 type Objects = ReadonlyMap<string, KubernetesObject>;
@@ -25,12 +25,14 @@ export async function describeUpgrade(before: Prober, after: Prober): Promise<Up
   );
   const listed = (verdict: GoneValue["verdict"]): string[] =>
     listValues(foldIdle(values.filter((each) => each.verdict === verdict)));
+  const skipped = skippedSubcharts(before, after);
   const topics = [
     ["Values that are gone", listed("gone")],
     ["Undeclared values with which the new version does not render", listed("refused")],
     ...objects,
     ["Not judged, because these undeclared values change nothing in either trial render", listed("idle")],
     ["Not judged, because these undeclared values could not be tried", listed("unknown")],
+    ["Not judged, because these subcharts are switched off", skipped.length > 0 ? [skipped.join(", ")] : []],
   ] as const;
   const lines = topics.flatMap(([topic, facts]) =>
     facts.length === 0 ? [] : [`  ${topic}:`, ...facts.map((fact) => `    ${fact}`)],
@@ -41,20 +43,18 @@ export async function describeUpgrade(before: Prober, after: Prober): Promise<Up
       lines.length === 0
         ? [`From ${from} to ${to}, the trial renders show nothing that stands in the way.`]
         : [`From ${from} to ${to}:`, ...lines],
-    isComplete: values.every(({ verdict }) => verdict !== "idle"),
+    isComplete: skipped.length === 0 && values.every(({ verdict }) => verdict !== "idle"),
   };
 }
 
-/** A subchart that was switched off and is gone has hundreds of values. */
-function foldIdle(values: readonly GoneValue[]): GoneValue[] {
-  const rootOf = ({ verdict, isGiven, goneRoot }: GoneValue): string | undefined =>
-    verdict === "idle" && !isGiven ? goneRoot : undefined;
-  return values.flatMap((value) => {
-    const root = rootOf(value);
-    const alike = root === undefined ? [] : values.filter((each) => rootOf(each) === root);
-    if (alike.length <= 2 * maxLines) return value;
-    return alike[0] === value ? { ...value, path: `${alike.length} values below ${root}` } : [];
-  });
+/** The parts of a chart that are switched off may have hundreds of values. */
+function foldIdle(values: readonly GoneValue[]): readonly GoneValue[] {
+  if (values.length <= maxLines) return values;
+  const rootOf = ({ verdict, isGiven, path }: GoneValue): string =>
+    verdict === "idle" && !isGiven ? path.replace(/\..*/, "") : path;
+  return [...groupBy(values, rootOf)].flatMap(([root, alike]) =>
+    alike.length <= 3 ? alike : { ...alike[0], path: `${alike.length} values below ${root}` },
+  );
 }
 
 /** All are listed. Those about which there is no more to say share their lines. */

@@ -5,14 +5,15 @@ import { isHook } from "@slipway/objects/facts";
 import { warningAbout } from "./chart-advice.ts";
 import { immutableChanges } from "./chart-changes.ts";
 import { byName, type Trial } from "./chart-trial.ts";
-import { cureForFixedNames } from "./probe/cures.ts";
+import { cureForFixedNames } from "./probe/fixed-names.ts";
 import type { Prober } from "./probe/prober.ts";
 
 export async function findHabits(prober: Prober): Promise<string[]> {
-  const { files, output, trial } = prober;
+  const { output, trial } = prober;
+  const files = prober.filesFor(prober.given, false);
   const first = byName(output);
-  const vary = async (...inputs: Parameters<Trial>): Promise<typeof first | undefined> => {
-    const result = await trial(...inputs);
+  const vary = async (...[changed, options]: Parameters<Trial>): Promise<typeof first | undefined> => {
+    const result = await trial(changed, { ...options, isOnce: true });
     return typeof result === "string" ? undefined : byName(result);
   };
   const readsRevision = [".", "$."].some((root) => templatesCalling(files, `${root}Release.Revision`).length > 0);
@@ -36,7 +37,7 @@ export async function findHabits(prober: Prober): Promise<string[]> {
     ...warningAbout(
       "the names of cluster-scoped objects lack the namespace",
       namesWhere((name, object) => isClusterScoped(object) && moved?.has(name) && !renamed?.has(name)),
-      "Instances of one name in two namespaces would both want them, so put the namespace into releaseName, or drop() them.",
+      "Instances of one name in two namespaces would both want them, so put the namespace into releaseName.",
     ),
     ...[...new Set(immutable.map(({ outcome }) => outcome))].flatMap((outcome) =>
       warningAbout(

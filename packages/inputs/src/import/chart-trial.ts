@@ -25,13 +25,15 @@ export type Trial = (
   },
 ) => Promise<ChartOutput | string>;
 
-export function createTrial(given: JsonObject, host: InputHost): Trial {
+export function createTrial(given: JsonObject, host: InputHost, onProgress?: (renders: number) => void): Trial {
+  let renders = 0;
   const renderer = new ChartRenderer({ path: host.env.PATH ?? "", signal: host.interrupted });
   const archives = new WeakMap<ChartFiles, string>();
   // Routine renders run two at a time.
-  const common = { label: "trial", capabilities: capabilitiesOf(), isRoutine: true };
+  const common = { label: "trial", capabilities: capabilitiesOf(), isRoutine: true, namesTemplates: true };
   return async (files, { values = given, ...options } = {}) => {
-    const archive = archives.get(files) ?? formatChartUrl(common.label, gzipSync(writeTar(files)).toString("base64"));
+    const archive =
+      archives.get(files) ?? formatChartUrl(common.label, gzipSync(writeTar(files), { level: 1 }).toString("base64"));
     archives.set(files, archive);
     const result = await renderer.render({
       ...common,
@@ -42,6 +44,7 @@ export function createTrial(given: JsonObject, host: InputHost): Trial {
       ...options,
     });
     host.interrupted.throwIfAborted();
+    onProgress?.(++renders);
     return result;
   };
 }

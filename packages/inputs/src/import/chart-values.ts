@@ -7,6 +7,8 @@ import { readYamlDocuments } from "@slipway/objects/yaml";
 import { spellingsOf } from "./values-spelling.ts";
 
 export interface ChartValues {
+  /** Among the files, with its slash. */
+  readonly folder: string;
   /** `Chart.yaml`. */
   readonly metadata: JsonObject;
   /** With the defaults of the subcharts. */
@@ -26,13 +28,7 @@ export interface ChartValues {
 export function readChartValues(files: ChartFiles, folder: string = topFolderOf(files)): ChartValues {
   const textOf = (name: string): string =>
     decodeText(files.get(folder + name) ?? Buffer.of(), { source: folder + name });
-  const documentsOf = (name: string) => readYamlDocuments(textOf(name), { source: folder + name, onDuplicateKey() {} });
-  const mapOf = (name: string): JsonObject =>
-    mergeValues(
-      ...documentsOf(name)
-        .map(({ value }) => value)
-        .filter(isJsonObject),
-    );
+  const mapOf = (name: string): JsonObject => readMap(files.get(folder + name), folder + name);
   const names = [...files.keys()].filter((path) => path.startsWith(folder)).map((path) => path.slice(folder.length));
   const metadata = { ...mapOf("requirements.yaml"), ...mapOf("Chart.yaml") };
   const dependencies = objectsAt(metadata, "dependencies");
@@ -42,10 +38,7 @@ export function readChartValues(files: ChartFiles, folder: string = topFolderOf(
   const subcharts = new Map(
     inner.flatMap((chart) => {
       const uses = dependencies.filter(({ name }) => name === chart.metadata.name);
-      return (uses.length > 0 ? uses : [chart.metadata]).map((use) => [
-        textAt(use, "alias") || textAt(use, "name"),
-        chart,
-      ]);
+      return (uses.length > 0 ? uses : [chart.metadata]).map((use) => [keyOfUse(use), chart]);
     }),
   );
   const missing = dependencies.find(({ name }) => !inner.some((chart) => chart.metadata.name === name));
@@ -55,7 +48,7 @@ export function readChartValues(files: ChartFiles, folder: string = topFolderOf(
   const templates = names.filter((name) => name.startsWith("templates/"));
   const codeOf = (some: readonly string[]): string => some.map((name) => files.get(folder + name)).join("\n");
   const pathsIn = (code: string): string[] => code.match(/(?<=\.Values\.)\w+(?:\.\w+)*/g) ?? [];
-  const conditions = dependencies.flatMap((each) => textAt(each, "condition").match(/[^,\s]+/g) ?? []);
+  const conditions = dependencies.flatMap(conditionsOf);
   const code = codeOf(templates.filter((name) => name !== "templates/NOTES.txt"));
   const read = [
     ...pathsIn(code.replace(/\{\{-?\s*\/\*.*?\*\//gs, "")),
@@ -76,16 +69,44 @@ export function readChartValues(files: ChartFiles, folder: string = topFolderOf(
     [key]: defaults,
     global: objectAt(defaults, "global"),
   }));
-  const spellingOf = spellingsOf(textOf("values.yaml"), documentsOf("values.yaml"));
+  const documents = documentsIn(files.get(`${folder}values.yaml`), `${folder}values.yaml`);
+  let spellingOf: ReturnType<typeof spellingsOf> | undefined;
   return {
+    folder,
     metadata,
-    defaults: mergeValues(...inherited, mapOf("values.yaml")),
+    defaults: mergeValues(...inherited, merged(documents)),
     schema: parseSchema(textOf("values.schema.json"), folder),
     mentioned: [...new Set(mentioned)].sort(byCodeUnit),
     read: [...new Set(read)],
     subcharts,
-    describe: (path) => spellingOf(path).description,
+    describe(path) {
+      spellingOf ??= spellingsOf(textOf("values.yaml"), documents);
+      return spellingOf(path).description;
+    },
   };
+}
+
+type Documents = ReturnType<typeof readYamlDocuments>;
+
+function documentsIn(content: Buffer | undefined, source: string): Documents {
+  return readYamlDocuments(decodeText(content ?? Buffer.of(), { source }), { source, onDuplicateKey() {} });
+}
+
+function merged(documents: Documents): JsonObject {
+  return mergeValues(...documents.map(({ value }) => value).filter(isJsonObject));
+}
+
+export function readMap(content: Buffer | undefined, source: string): JsonObject {
+  return merged(documentsIn(content, source));
+}
+
+/** The key of a dependency's values. */
+export function keyOfUse(dependency: JsonObject): string {
+  return textAt(dependency, "alias") || textAt(dependency, "name");
+}
+
+export function conditionsOf(dependency: JsonObject): string[] {
+  return textAt(dependency, "condition").match(/[^,\s]+/g) ?? [];
 }
 
 function topFolderOf(files: ChartFiles): string {

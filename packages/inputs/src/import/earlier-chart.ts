@@ -10,7 +10,7 @@ import { Prober, withoutChecks } from "./probe/prober.ts";
 
 type Version = Pick<Prober, "files" | "chart" | "trial" | "given">;
 type Earlier = Pick<Version, "files" | "chart"> & { readonly archive: string };
-type Next = Version & Earlier & { readonly output: ChartOutput | undefined };
+type Next = Version & { readonly prober: Prober | undefined };
 
 interface Comparison {
   readonly lines: readonly string[];
@@ -23,9 +23,16 @@ export function recordFileOf(module: string): string {
   return join(dirname(module), ".earlier", `${basename(module, ".ts")}.json`);
 }
 
-/** @throws if the record has a newer format. */
-export async function compareWithEarlier(next: Next, module: string, cwd: string): Promise<Comparison> {
-  const earlier = findEarlier(module, next, cwd);
+/** The text of that file. */
+export function recordOf({ archive }: Earlier, isCompared: boolean): string {
+  return `${formatJson({ format: 1, isCompared, archive })}\n`;
+}
+
+export async function compareWithEarlier(
+  next: Next,
+  earlier: Earlier | undefined,
+  module: string,
+): Promise<Comparison> {
   if (earlier === undefined) return { lines: [] };
   const [from, to] = [earlier, next].map(({ chart }) => chart.metadata.version);
   const kept = (lines: readonly string[], isCompared: boolean): Comparison => ({
@@ -34,16 +41,19 @@ export async function compareWithEarlier(next: Next, module: string, cwd: string
       `  To compare again, repeat the import with --values that ${isCompared ? "switch on what your kind uses" : "suit both versions"}.`,
       `  ${recordFileOf(module)} keeps ${from} for that. Delete it when you are done.`,
     ],
-    record: `${formatJson({ format: 1, isCompared, archive: earlier.archive })}\n`,
+    record: recordOf(earlier, isCompared),
   });
   const output = await next.trial(earlier.files);
-  const [before, after] = await Promise.all([proberOf({ ...next, ...earlier }, output), proberOf(next, next.output)]);
+  const [before, after] = await Promise.all([
+    proberOf({ ...next, ...earlier }, output),
+    next.prober ?? proberOf(next, undefined),
+  ]);
   if (typeof before === "string" || typeof after === "string") {
     const cause = typeof before === "string" ? `${from} does not render: ${before}` : `${to} does not render.`;
     return kept([`From ${from} to ${to}:`, `  Not compared, because ${cause.replace(/[\s\p{C}]+/gu, " ")}`], false);
   }
   const { lines, isComplete } = await describeUpgrade(before, after);
-  if (typeof output === "string" || next.output === undefined) return kept(lines, false);
+  if (typeof output === "string" || next.prober === undefined) return kept(lines, false);
   return isComplete ? { lines } : kept(lines, true);
 }
 
@@ -53,8 +63,12 @@ async function proberOf(version: Version, tried: ChartOutput | string | undefine
   return typeof output === "string" ? output : new Prober({ ...version, output });
 }
 
-/** The module's chart, unless that has the version of `next`, or was never compared with its own predecessor. */
-function findEarlier(module: string, next: Next, cwd: string): Earlier | undefined {
+/**
+ * The module's chart, unless that has the version of `next`, or was never compared with its own predecessor.
+ *
+ * @throws if the record has a newer format.
+ */
+export function findEarlier(module: string, next: Earlier, cwd: string): Earlier | undefined {
   const read = (file: string): string =>
     existsSync(resolve(cwd, file)) ? readFileSync(resolve(cwd, file), "utf8") : "";
   const record = parseRecord(read(recordFileOf(module)));

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { chartsIn, formatChartUrl } from "@slipway/core/internal";
-import { compressCode, withoutOuterReferences, writeTar } from "@slipway/kinds/helm";
-import { type JsonObject, SlipwayError, textAt } from "@slipway/objects";
+import { type ChartFiles, compressCode, withoutOuterReferences, writeTar } from "@slipway/kinds/helm";
+import { byCodeUnit, type JsonObject, SlipwayError, textAt } from "@slipway/objects";
 import { listFirst } from "@slipway/objects/internal";
 import { readYamlDocuments } from "@slipway/objects/yaml";
 import type { InputHost } from "../host.ts";
@@ -12,11 +12,12 @@ import { findWarnings, suggestSettings } from "./chart-advice.ts";
 import { findHabits } from "./chart-habits.ts";
 import { createTrial, readValues } from "./chart-trial.ts";
 import { type ChartValues, readChartValues } from "./chart-values.ts";
-import { compareWithEarlier, recordFileOf } from "./earlier-chart.ts";
+import { compareWithEarlier, findEarlier, recordFileOf, recordOf } from "./earlier-chart.ts";
 import { type ChartSource, loadChart, withoutUnused } from "./load-chart.ts";
-import { warnOfRandomOutput } from "./probe/cures.ts";
 import { Prober } from "./probe/prober.ts";
+import { warnOfRandomOutput } from "./probe/random-output.ts";
 import { warnOfSharedDefaults } from "./probe/shared-defaults.ts";
+import { asUsedByParent, unusedFolders, usesByParent, withoutSubcharts } from "./subcharts.ts";
 import { docComment, importLine } from "./type-text.ts";
 import { valuesType } from "./values-type.ts";
 
@@ -25,6 +26,10 @@ interface ChartImportOptions extends ChartSource {
   readonly output: string;
   /** Files with values for the trial renders. The module does not hold them. @default none */
   readonly values?: readonly string[] | undefined;
+  /** Receives the module before the chart is examined, which can take a while. */
+  readonly onModule?: ((module: Omit<ChartModule, "advice">) => Promise<void>) | undefined;
+  /** Receives the number of trial renders after each one. */
+  readonly onProgress?: ((renders: number) => void) | undefined;
 }
 
 interface ChartModule {
@@ -89,18 +94,20 @@ async function convert(
   options: ChartImportOptions,
   host: InputHost,
 ): Promise<ChartModule> {
-  const files = await loadChart(path, options, host);
-  const chart = readChartValues(files);
-  if (chart.metadata.type === "library")
-    throw new Error("a library chart has no objects. Import a chart that uses it.");
-  const words = wordsOf(String(chart.metadata.name));
-  const [file, label] = [`${words.join("-")}.ts`, `${words.join("-")}-${chart.metadata.version}`];
+  // Helm packs subcharts in any order, which the advice should not follow.
+  const loaded = new Map([...(await loadChart(path, options, host))].sort(([a], [b]) => byCodeUnit(a, b)));
+  const own = readChartValues(loaded);
+  if (own.metadata.type === "library") throw new Error("a library chart has no objects. Import a chart that uses it.");
+  const words = wordsOf(String(own.metadata.name));
+  const [file, label] = [`${words.join("-")}.ts`, `${words.join("-")}-${own.metadata.version}`];
   const target = resolve(host.cwd, options.output, file);
   if (existsSync(target) && !holdsChart(target)) {
     throw new Error(`${target} exists, and is not an imported chart. Choose another folder with --output.`);
   }
 
   const warn = (text: string): void => host.warn(`${label}: ${text}`);
+  const files = options.repo === undefined ? withParentValues(loaded, own, resolve(host.cwd, path), warn) : loaded;
+  const chart = files === loaded ? own : { ...readChartValues(files), describe: own.describe };
   const references = new Set<string>();
   const kept = withoutOuterReferences(withoutUnused(files), (_, url) => references.add(url));
   if (references.size > 0) {
@@ -109,18 +116,31 @@ async function convert(
     );
   }
   const archive = formatChartUrl(label, Buffer.from(compressCode(writeTar(kept))).toString("base64"));
-  const trial = createTrial(values, host);
+  const trial = createTrial(values, host, options.onProgress);
   const result = await trial(kept);
   // Other values may cure any other failure.
   if (typeof result === "string" && /\bparse error (?:at|in) \(/.test(result)) throw new Error(result);
   const output = typeof result === "string" ? undefined : result;
+  const name = words
+    .map((word) => word.replace(/^./, (first) => first.toUpperCase()))
+    .join("")
+    .replace(/^(?:\d|Object$)/, "Chart$&");
+  const text = moduleText(name, chart, archive, coreSpecifier(resolve(host.cwd, options.output)));
+  const earlier = findEarlier(join(options.output, file), { files: kept, chart, archive }, host.cwd);
+  // The record lets an import that is interrupted from here on be repeated.
+  await options.onModule?.({
+    file,
+    text,
+    earlier: earlier && { file: recordFileOf(file), text: recordOf(earlier, false) },
+  });
+
   const version = { files: kept, chart, trial, given: values };
   const prober = output && new Prober({ ...version, output });
   const [comparison, ...warnings] = await Promise.all([
-    compareWithEarlier({ ...version, archive, output }, join(options.output, file), host.cwd),
-    prober ? warnOfSharedDefaults(prober) : [],
+    compareWithEarlier({ ...version, prober }, earlier, join(options.output, file)),
+    prober ? warnOfSharedDefaults(prober, earlier !== undefined || files !== loaded) : [],
     prober ? warnOfRandomOutput(prober) : [],
-    findWarnings(files),
+    findWarnings(withoutSubcharts(files, unusedFolders(chart, values))),
     prober
       ? findHabits(prober)
       : [`it does not render with ${options.values ? "these" : "its default"} values: ${result}`],
@@ -128,23 +148,42 @@ async function convert(
   for (const warning of warnings.flat()) warn(warning);
   const upgrade = comparison.lines.length > 0 ? `\n${comparison.lines.join("\n")}\n` : "";
 
-  const name = words
-    .map((word) => word.replace(/^./, (first) => first.toUpperCase()))
-    .join("")
-    .replace(/^(?:\d|Object$)/, "Chart$&");
   const advice = output
     ? [
         `With ${options.values ? "these" : "the default"} values, a kind that uses the class ${name} needs:`,
         ...suggestSettings(output.objects),
       ].join("\n  ")
     : `To see what a kind that uses the class ${name} needs, import it with --values that it accepts.`;
-  const core = coreSpecifier(resolve(host.cwd, options.output));
   return {
     file,
-    text: moduleText(name, chart, archive, core),
+    text,
     advice: `${upgrade}\n${advice}\n`,
     earlier: { file: recordFileOf(file), text: comparison.record },
   };
+}
+
+/** A subchart that is imported from its parent's folder renders what it rendered there. */
+function withParentValues(
+  files: ChartFiles,
+  chart: ChartValues,
+  path: string,
+  warn: (text: string) => void,
+): ChartFiles {
+  const [use, ...others] = usesByParent(path, textAt(chart.metadata, "name"));
+  if (use === undefined) return files;
+  if (others.length > 0) {
+    const keys = [use, ...others].map(({ key }) => key).join(", ");
+    warn(
+      `its parent uses it several times: ${keys}. The class has neither those names nor what the parent's values.yaml sets below them and below global, so pass that as values.`,
+    );
+    return files;
+  }
+  const taken = [...(use.key === chart.metadata.name ? [] : [`the name ${use.key}`]), ...Object.keys(use.values)];
+  if (taken.length === 0) return files;
+  warn(
+    `the class keeps its parent's values as defaults: ${listFirst(taken, 10)}. Also pass it what your kind has set below ${use.key} and global.`,
+  );
+  return asUsedByParent(files, chart, use);
 }
 
 function moduleText(name: string, chart: ChartValues, archive: string, core: string): string {

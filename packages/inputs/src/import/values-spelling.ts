@@ -13,21 +13,28 @@ export function spellingsOf(
   text: string,
   documents: readonly { readonly value: JsonValue; readonly line: number }[],
 ): (path: string) => Spelling {
-  const locate = createFieldLocator(text);
+  let locate: ReturnType<typeof createFieldLocator> | undefined;
   const lines = text.split(/\r?\n/);
   const parameters = new Map(lines.flatMap(parameterIn));
   return (field) => {
     const steps = field.split(".");
     const key = `${steps.at(-1)}:`;
-    const places = documents.flatMap((document) => {
-      if (valueAt(document.value, ...steps) === undefined) return [];
-      const { line, column } = locate({ line: document.line, field });
-      const rest = lines[line - 1]?.slice(column - 1) ?? "";
-      return rest.startsWith(key) ? { comment: commentAbove(lines, line, column), value: rest.slice(key.length) } : [];
-    });
+    // Finding a key is slow, so it waits until a member needs it.
+    const places = (): Record<"comment" | "value", string>[] =>
+      documents.flatMap((document) => {
+        if (valueAt(document.value, ...steps) === undefined) return [];
+        locate ??= createFieldLocator(text);
+        const { line, column } = locate({ line: document.line, field });
+        const rest = lines[line - 1]?.slice(column - 1) ?? "";
+        return rest.startsWith(key)
+          ? { comment: commentAbove(lines, line, column), value: rest.slice(key.length) }
+          : [];
+      });
     return {
-      description: parameters.get(field) || (places.findLast(({ comment }) => comment !== "")?.comment ?? ""),
-      isDecimal: /^\s+[-+]?\d+\.\d/.test(places.at(-1)?.value ?? ""),
+      description: parameters.get(field) || (places().findLast(({ comment }) => comment !== "")?.comment ?? ""),
+      get isDecimal() {
+        return /^\s+[-+]?\d+\.\d/.test(places().at(-1)?.value ?? "");
+      },
     };
   };
 }

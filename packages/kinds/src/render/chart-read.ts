@@ -18,12 +18,16 @@ export interface ChartRequest extends AskedChart {
   readonly expected?: string | undefined;
   /** Whether helm runs only once, so that the output has neither `repeated` nor `upgradeJobs`. @default false */
   readonly isOnce?: boolean | undefined;
+  /** Whether the output has `templates`. @default false */
+  readonly namesTemplates?: boolean | undefined;
   /** Whether no tenant waits for it. @default false */
   readonly isRoutine?: boolean | undefined;
 }
 
 export interface ChartOutput {
   readonly objects: readonly KubernetesObject[];
+  /** The template of each object, such as `shop/templates/web.yaml`. */
+  readonly templates?: readonly string[] | undefined;
   /** What the second run gave, if that was different. */
   readonly repeated?: readonly KubernetesObject[] | undefined;
   /** The Jobs whose names follow `.Release.Revision`, so that Helm would run them at every upgrade. @default none */

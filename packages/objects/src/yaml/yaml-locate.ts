@@ -48,6 +48,7 @@ function locate(text: string, node: unknown, path: string, offset?: number): num
   }
   // Keys may contain dots, so the longest key that matches wins.
   const [step] = childrenOf(node)
+    .filter(({ name }) => path.startsWith(name, 1))
     .flatMap((child) => [`.${child.name}`, `[${child.name}]`].map((prefix) => ({ ...child, prefix })))
     .filter(({ prefix }) => path.startsWith(prefix) && ["", ".", "["].includes(path.charAt(prefix.length)))
     .sort((a, b) => b.prefix.length - a.prefix.length);

@@ -3,12 +3,10 @@ import { isJsonArray, isJsonObject, type JsonValue, jsonEquals, memberAt } from 
 import type { ChartValues } from "../chart-values.ts";
 import type { Effect, Prober, Setting } from "./prober.ts";
 import { findSuccessors } from "./successors.ts";
-import type { Leaf } from "./value-paths.ts";
+import { type Leaf, leavesOf } from "./value-paths.ts";
 
 export interface GoneValue {
   readonly path: string;
-  /** Its first key, if the next version declares nothing below that. */
-  readonly goneRoot?: string | undefined;
   /** Whether `--values` sets it. */
   readonly isGiven: boolean;
   /** A value of the next version that has the old effect. */
@@ -42,14 +40,19 @@ export async function findGoneValues(before: Prober, after: Prober): Promise<Gon
   const successors = await findSuccessors(lost, before, after);
   return ordered.map((leaf) => ({
     path: leaf.path,
-    goneRoot: keysOf(leaf)
-      .slice(0, 1)
-      .find((key) => memberAt(after.chart.defaults, key) === undefined),
     isGiven: before.isGiven(leaf),
     successor: successors.get(leaf),
     isMentioned: mentioned.has(leaf.path),
     verdict: verdictOf(leaf),
   }));
+}
+
+/** The subcharts that were switched off, and of whose values the next version lacks some. */
+export function skippedSubcharts(before: Prober, after: Prober): string[] {
+  const lost = leavesOf(before.chart, {}).filter(
+    (leaf) => leaf.value !== undefined && before.isLeftOut(leaf) && !declares(after.chart, leaf),
+  );
+  return before.switchedOff.filter((key) => lost.some(({ path }) => path.startsWith(`${key}.`)));
 }
 
 /** A mark is not enough for a value that is only tested or compared, so such a one gets further contents. */

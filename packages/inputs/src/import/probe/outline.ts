@@ -1,46 +1,60 @@
 /** A chart's output in a form in which two renders can be compared, although parts of them are random. */
 import type { ChartOutput } from "@slipway/kinds/helm";
-import { isJsonArray, isJsonObject, type JsonValue, type KubernetesObject, textAt } from "@slipway/objects";
+import { isJsonArray, isJsonObject, type JsonValue, jsonEquals, type KubernetesObject, textAt } from "@slipway/objects";
+import { groupBy } from "@slipway/objects/facts";
 import { decodeText } from "@slipway/objects/secrets";
 
 /** The lines of text in each field of each object. An item of a list goes by its name, and a Secret's data is decoded. */
 export type Outline = ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
 
-/** A field that differs from the plain trial render's. For an object that has come or gone, `field` is empty. */
-export interface Change {
+export interface Entry {
   /** As `Kind/name`. */
   readonly object: string;
   readonly field: string;
-  /** Those that are new. */
   readonly lines: readonly string[];
+}
+
+export function entriesOf(outline: Outline): Entry[] {
+  return [...outline].flatMap(([object, fields]) => [...fields].map(([field, lines]) => ({ object, field, lines })));
+}
+
+export function placeOf({ object, field }: Entry): string {
+  return `${object} ${field}`;
+}
+
+/** A field that differs from the plain trial render's, with its new lines. For an object that has come or gone, `field` is empty. */
+export interface Change extends Entry {
   /** Whether the field differs between any two renders, so that its new lines may mean nothing. */
   readonly isRandom?: boolean;
 }
 
 export class Baseline {
   readonly outline: Outline;
-  readonly #repeated: Outline;
+  readonly repeated: Outline;
+  readonly #byName: ReadonlyMap<string, readonly KubernetesObject[]>;
   readonly #objects: readonly KubernetesObject[];
 
   constructor({ objects, repeated = objects }: ChartOutput) {
     this.#objects = objects;
-    this.outline = this.#outlineOf(objects);
-    this.#repeated = this.#outlineOf(repeated);
+    this.#byName = groupBy(objects, nameOf);
+    this.outline = new Map([...this.#byName].map(([name, group]) => [name, fieldsOf(group)]));
+    this.repeated = this.outlineOf(repeated);
   }
 
   isRandom({ object, field, lines }: Change): boolean {
-    return !isSame(lines, this.#repeated.get(object)?.get(field) ?? []);
+    return !isSame(lines, this.repeated.get(object)?.get(field) ?? []);
   }
 
   changesIn(objects: readonly KubernetesObject[]): Change[] {
-    const outline = this.#outlineOf(objects);
+    const outline = this.outlineOf(objects);
     return [...new Set([...this.outline.keys(), ...outline.keys()])].flatMap((object): Change[] => {
       const [before, after] = [this.outline.get(object), outline.get(object)];
       if (after === undefined) return [{ object, field: "", lines: [] }];
+      if (after === before) return [];
       const fields = [...new Set([...(before?.keys() ?? []), ...after.keys()])].flatMap((field): Change[] => {
         const [old = [], now = []] = [before?.get(field), after.get(field)];
         if (isSame(old, now) || [old, now].every((lines) => isChecksum(object, field, lines))) return [];
-        const again = this.#repeated.get(object)?.get(field) ?? [];
+        const again = this.repeated.get(object)?.get(field) ?? [];
         const [had, has] = [new Set(old), new Set(now)];
         const isRandom =
           now.length > 0 && !isSame(old, again) && again.every((line) => has.has(line) || !had.has(line));
@@ -51,7 +65,7 @@ export class Baseline {
   }
 
   /** An object that has only been renamed keeps the key that it has in the plain render. */
-  #outlineOf(objects: readonly KubernetesObject[]): Outline {
+  outlineOf(objects: readonly KubernetesObject[]): Outline {
     const onlyIn = (some: typeof objects, others: typeof objects, kind: string): string[] => {
       const known = new Set(others.map(nameOf));
       return some.flatMap((each) => (each.kind === kind && !known.has(nameOf(each)) ? nameOf(each) : []));
@@ -62,27 +76,35 @@ export class Baseline {
         return added.length === dropped.length ? added.map((name, index) => [name, dropped[index]] as const) : [];
       }),
     );
-    const outline = new Map<string, Map<string, string[]>>();
-    for (const object of objects) {
-      const key = formerNames.get(nameOf(object)) ?? nameOf(object);
-      const fields = outline.get(key) ?? new Map<string, string[]>(); // hooks may share a name
-      outline.set(key, fields);
-      addFields(object, "", (field, text) => {
-        const isEncoded = object.kind === "Secret" && field.startsWith("data.");
-        const own = object.kind === "Secret" ? field.replace(/^stringData\./, "data.") : field;
-        fields.set(own, (fields.get(own) ?? []).concat((isEncoded ? decoded(text) : text).split("\n")));
-      });
-    }
-    return outline;
+    // Hooks may share a name.
+    const groups = groupBy(objects, (object) => formerNames.get(nameOf(object)) ?? nameOf(object));
+    return new Map(
+      [...groups].map(([key, group]) => {
+        const plain = this.#byName.get(key);
+        return [key, (plain && jsonEquals(plain, group) && this.outline.get(key)) || fieldsOf(group)];
+      }),
+    );
   }
 }
 
-function nameOf({ kind, metadata }: KubernetesObject): string {
+function fieldsOf(objects: readonly KubernetesObject[]): Map<string, string[]> {
+  const fields = new Map<string, string[]>();
+  for (const object of objects) {
+    addFields(object, "", (field, text) => {
+      const isEncoded = object.kind === "Secret" && field.startsWith("data.");
+      const own = object.kind === "Secret" ? field.replace(/^stringData\./, "data.") : field;
+      fields.set(own, (fields.get(own) ?? []).concat((isEncoded ? decoded(text) : text).split("\n")));
+    });
+  }
+  return fields;
+}
+
+export function nameOf({ kind, metadata }: KubernetesObject): string {
   return `${kind}/${metadata.name}`;
 }
 
 /** A checksum only follows other changes. One over all values would make each of them look as if it were read. */
-function isChecksum(object: string, field: string, lines: readonly string[]): boolean {
+export function isChecksum(object: string, field: string, lines: readonly string[]): boolean {
   const digits = /checksum|hash/i.test(field) ? /^[\da-f]{6,}$/ : /^[\da-f]{63,64}$/;
   return !object.startsWith("Secret/") && lines.length === 1 && digits.test(lines[0] ?? "");
 }

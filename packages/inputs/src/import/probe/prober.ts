@@ -1,12 +1,14 @@
 /**
  * Finds out what values do by rendering a chart with other contents for them. Most get a mark, a text or number that
- * shows where it ends up, so that one render answers for hundreds. The rest are tried in groups, which are split if they show anything.
+ * shows where it ends up, so that one render answers for hundreds. The rest are tried in groups, and one by one if a group shows anything.
  */
 import { type ChartFiles, type ChartOutput, pathInChart } from "@slipway/kinds/helm";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue, memberAt } from "@slipway/objects";
 import type { Trial } from "../chart-trial.ts";
 import type { ChartValues } from "../chart-values.ts";
-import { Baseline, type Change, decoded } from "./outline.ts";
+import { subchartsOf, unusedFolders, withoutSubcharts } from "../subcharts.ts";
+import { fitsBatch, tryInBatch } from "./batch.ts";
+import { Baseline, type Change, decoded, type Entry, nameOf } from "./outline.ts";
 import { type Leaf, leavesOf, withValue } from "./value-paths.ts";
 
 /** A value with the content to try. */
@@ -32,18 +34,70 @@ export class Prober {
   /** The values of `--values`. */
   readonly given: JsonObject;
   readonly baseline: Baseline;
-  readonly lenient: ChartFiles;
+  /** The paths of the values of the subcharts that are switched off. */
+  readonly switchedOff: readonly string[];
+  /** The lines of each template outside those. */
+  readonly templates: readonly (readonly string[])[];
+  readonly #variants = new Map<string, ChartFiles>();
+  #marksGiven = 0;
   #leaves: readonly Leaf[] | undefined;
 
   constructor(version: Pick<Prober, "files" | "chart" | "output" | "trial" | "given">) {
     ({ files: this.files, chart: this.chart, output: this.output, trial: this.trial, given: this.given } = version);
     this.baseline = new Baseline(this.output);
-    this.lenient = withoutChecks(this.files);
+    this.switchedOff = subchartsOf(this.chart, this.given).flatMap(({ keys, isOn }) => (isOn ? [] : keys.join(".")));
+    this.templates = [...this.filesFor(this.given, false)].flatMap(([path, content]) =>
+      path.includes("/templates/") ? [content.toString().split("\n")] : [],
+    );
   }
 
   get leaves(): readonly Leaf[] {
-    this.#leaves ??= leavesOf(this.chart, this.given);
+    this.#leaves ??= leavesOf(this.chart, this.given).filter((leaf) => !this.isLeftOut(leaf));
     return this.#leaves;
+  }
+
+  /** Whether only a subchart that is switched off would read it. */
+  isLeftOut({ path }: Leaf): boolean {
+    return this.switchedOff.some((key) => path.startsWith(`${key}.`)) && !this.chart.mentioned.includes(path);
+  }
+
+  /** Returns a test of whether a line of a template has both a value and this call. */
+  passedTo(call: RegExp): (leaf: Leaf) => boolean {
+    const lines = this.templates.flat().filter((line) => call.test(line));
+    const ends = [...new Set(lines.join("\n").match(/(?<=\.Values)(?:\.\w+)+/g))];
+    return ({ path }) => ends.some((end) => `.${path}`.endsWith(end));
+  }
+
+  /** The texts that the plain render has where a mark shows. */
+  replacedAt({ object, field, lines }: Entry): { text: string; isRandom: boolean }[] {
+    const [first = [], second = []] = [this.baseline.outline, this.baseline.repeated].map((each) =>
+      each.get(object)?.get(field),
+    );
+    return lines.flatMap((line) => {
+      const literal = line.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+      const pattern = new RegExp(`^${literal.replace(MARK, "(.*?)").replace(/\0|zq\d+qz/g, ".*?")}$`);
+      const textsIn = (old: readonly string[]): string[] =>
+        line.trim() === MARK ? [old.join("\n")] : old.flatMap((each) => pattern.exec(each)?.[1] ?? []);
+      return textsIn(first).map((text) => ({ text, isRandom: !textsIn(second).includes(text) }));
+    });
+  }
+
+  /** By default, helm runs once, and without the chart's schemas and notes. */
+  render(
+    settings: readonly Setting[],
+    { isChecked = false, isOnce = true }: { isChecked?: boolean; isOnce?: boolean } = {},
+  ): ReturnType<Trial> {
+    const values = this.valuesWith(settings);
+    return this.trial(this.filesFor(values, isChecked), { values, isOnce });
+  }
+
+  filesFor(values: JsonObject, isChecked: boolean): ChartFiles {
+    const folders = unusedFolders(this.chart, values);
+    const key = [isChecked, ...folders].join();
+    const files =
+      this.#variants.get(key) ?? withoutSubcharts(isChecked ? this.files : withoutChecks(this.files), folders);
+    this.#variants.set(key, files);
+    return files;
   }
 
   isGiven({ steps }: Leaf): boolean {
@@ -54,11 +108,11 @@ export class Prober {
   marked(leaves: readonly Leaf[]): Setting[] {
     const taken = new Set(JSON.stringify(this.output.objects).match(/\d+/g));
     let number = 600; // small, because a chart may loop over it
-    return leaves.map((leaf, index) => {
+    return leaves.map((leaf) => {
       const { value } = leaf;
       if (typeof value === "boolean") return { leaf, content: !value };
       if (typeof value !== "number") {
-        const mark = `zq${String(index).padStart(4, "0")}qz`;
+        const mark = `zq${String(this.#marksGiven++).padStart(4, "0")}qz`;
         return { leaf, content: withMark(value ?? guessedFor(leaf), mark, leaf), mark };
       }
       do number += 3;
@@ -86,10 +140,17 @@ export class Prober {
       void (await Promise.all(groups.filter(({ length }) => length > 0).map(examine)));
     const examine = async (group: readonly Setting[]): Promise<void> => {
       if (++renders > maxRenders) return void group.map((each) => effects.set(each, "untried"));
-      const result = await this.trial(this.lenient, { values: this.valuesWith(group), isOnce: true });
+      const result = await this.render(group);
       const only = group.length === 1 ? group[0] : undefined;
-      if (typeof result === "string")
-        return only ? void effects.set(only, "fails") : examineAll(...split(group, result, this.files));
+      if (typeof result === "string") {
+        const quoted = marksIn(result).filter((mark) => mark.startsWith("zq"));
+        const refused =
+          only ??
+          (quoted.length === 1 && wanted === "marks" ? group.find(({ mark }) => mark === quoted[0]) : undefined);
+        if (refused === undefined) return examineAll(...split(group, result, this.files));
+        effects.set(refused, "fails");
+        return examineAll(group.filter((each) => each !== refused));
+      }
       const changes = this.baseline.changesIn(result.objects);
       const shown = placesOfMarks(group, changes);
       // The fields of a renamed object cannot be told, so whatever renames is tried alone.
@@ -99,8 +160,21 @@ export class Prober {
       for (const [setting, places] of shown) effects.set(setting, places);
       if (shown.size > 0) return examineAll(others([...shown.keys()]));
       const real = changes.filter(({ isRandom }) => !isRandom);
-      if (real.length === 0 || wanted === "marks") return;
-      return only ? void effects.set(only, real) : examineAll(...split(group, "", this.files));
+      // One value may take away the object in which the mark of another would show.
+      const mayHide = !only && real.some(({ field, lines }) => field === "" && lines.length === 0);
+      if (real.length === 0 || (wanted === "marks" && !mayHide)) return;
+      if (only) return void effects.set(only, real);
+      const batch = group.filter((each) => fitsBatch(this, each));
+      const alone =
+        batch.length > 1 ? await tryInBatch(this, batch, templatesOf(real, [this.output, result])) : undefined;
+      if (alone === undefined) return examineAll(...split(group, "", this.files));
+      for (const [index, setting] of batch.entries()) {
+        const own = alone[index] ?? [];
+        const places =
+          placesOfMarks([setting], own).get(setting) ?? own.filter(({ isRandom }) => !isRandom && wanted === "all");
+        if (places.length > 0) effects.set(setting, places);
+      }
+      return examineAll(others(batch));
     };
     // A switch would hide what the marks are to show.
     await examineAll(
@@ -109,6 +183,14 @@ export class Prober {
     );
     return effects;
   }
+}
+
+function templatesOf(changes: readonly Change[], outputs: readonly ChartOutput[]): string[] {
+  const changed = new Set(changes.map(({ object }) => object));
+  const names = outputs.flatMap(({ objects, templates = [] }) =>
+    objects.flatMap((each, at) => (changed.has(nameOf(each)) ? (templates[at] ?? []) : [])),
+  );
+  return [...new Set(names)];
 }
 
 /** Without the schemas and notes, which may refuse values, and add nothing to the output. */
@@ -166,7 +248,7 @@ function placesOfMarks(group: readonly Setting[], changes: readonly Change[]): M
   const byMark = new Map(group.map((each) => [each.mark, each]));
   const places = new Map<Setting, Change[]>();
   for (const { object, field, lines, isRandom = false } of changes) {
-    const texts = object.startsWith("Secret/") && !isRandom ? lines.flatMap(readingsOf) : lines;
+    const texts = isRandom ? lines : lines.flatMap(readingsOf);
     // Random text and checksums have numbers by chance.
     const telling = texts.filter((line) => /zq\d+qz/i.test(line) || !(isRandom || /[\w+/]{32}/.test(line)));
     for (const mark of new Set([field, ...telling].flatMap(marksIn))) {
@@ -185,7 +267,7 @@ function placesOfMarks(group: readonly Setting[], changes: readonly Change[]): M
   return places;
 }
 
-/** A line of a Secret, and what is encoded in it once more, such as the `auth` of a registry. */
+/** A line, and what is encoded in it, such as the `auth` of a registry. */
 export function readingsOf(line: string): string[] {
   return [...new Set([line, line.replace(/[A-Za-z\d+/]{8,}={0,2}/g, decoded)])];
 }

@@ -1,5 +1,6 @@
 /** Finds the value of a chart's next version that does what a value did that is gone. */
 import { isJsonArray, isJsonObject, jsonEquals, memberAt } from "@slipway/objects";
+import { groupBy } from "@slipway/objects/facts";
 import type { Change, Outline } from "./outline.ts";
 import { MARK, Prober, type Setting } from "./prober.ts";
 import { type Leaf, leafAt, likeliest, likeness } from "./value-paths.ts";
@@ -11,7 +12,7 @@ interface Lost {
 
 /** Some candidates fail a render, and finding those takes more. So of a large chart's values only the likeliest are tried. */
 const maxMarked = { all: 150, ofGiven: 40, ofOthers: 3 } as const;
-/** A value without a mark takes a render for each candidate, so only the likeliest are tried. */
+/** A value without a mark takes a trial for each candidate, so only the likeliest are tried. */
 const maxUnmarked = { ofEach: 8, ofAll: 24 } as const;
 
 export async function findSuccessors(
@@ -35,7 +36,7 @@ export async function findSuccessors(
   });
   if (left.length === 0 || moved.length === 0) return found;
   const given = after.valuesWith(moved);
-  const output = await after.trial(after.lenient, { values: given });
+  const output = await after.render(moved, { isOnce: false });
   if (typeof output === "string") return found;
   return new Map([...found, ...(await matchEffects(left, before, new Prober({ ...after, given, output })))]);
 }
@@ -68,7 +69,9 @@ async function matchEffects(lost: readonly Lost[], before: Prober, after: Prober
         });
   const unmarked = wanted.flatMap(({ setting: { leaf: old, content }, isMarked }) => {
     const isAlike = ({ value }: Leaf): boolean => typeof value === typeof old.value && !jsonEquals(value, content);
-    const candidates = isMarked ? [] : likeliest(leaves.filter(isAlike), old.path, maxUnmarked.ofEach);
+    const isNear = ({ steps: [key] }: Leaf): boolean =>
+      key === old.steps[0] || !before.chart.subcharts.has(String(key));
+    const candidates = isMarked ? [] : likeliest(leaves.filter(isAlike).filter(isNear), old.path, maxUnmarked.ofEach);
     return candidates.map((leaf, rank) => ({ leaf, content, rank }));
   });
   const guesses = new Map(
@@ -79,7 +82,10 @@ async function matchEffects(lost: readonly Lost[], before: Prober, after: Prober
       wanted.some(({ isMarked }) => isMarked) ? after.marked([...moved, ...new Set(shortlist)]) : [],
       "marks",
     ),
-    ...[...guesses.values()].slice(0, maxUnmarked.ofAll).map((each) => after.effectsOf([each], "all")),
+    // What one guess switches off would hide what another switches on.
+    ...[
+      ...groupBy([...guesses.values()].slice(0, maxUnmarked.ofAll), ({ content }) => JSON.stringify(content)).values(),
+    ].map((alike) => after.effectsOf(alike, "all")),
   ]);
   const offers = effects
     .flatMap((each) => [...each])
@@ -90,7 +96,14 @@ async function matchEffects(lost: readonly Lost[], before: Prober, after: Prober
   return new Map(
     wanted.flatMap(({ setting: { leaf: old, content }, isMarked, places }) => {
       const [facts, objects] = [places.flatMap(factsOf), new Set(places.map(({ object }) => object))];
+      // Any two switches that take lines out of one script look alike, so there the name has to agree too.
+      const isVague = places.every(
+        ({ object, field, lines }) =>
+          lines.length === 0 && (after.baseline.outline.get(object)?.get(field)?.length ?? 0) > 1,
+      );
+      const isNamesake = ({ leaf }: Setting): boolean => leaf.steps.at(-1) === old.steps.at(-1);
       const [best] = offers
+        .filter((offer) => !isVague || isNamesake(offer))
         .filter((offer) => isMarked || jsonEquals(offer.content, content))
         .filter((offer) => facts.every((fact) => offer.facts.has(fact)))
         .filter((offer) => offer.places.every(({ object }) => objects.has(object)))

@@ -61,9 +61,7 @@ export function withValue(
 
 /** From 0 to 1: how many words two names share. It only orders what is tried, or chooses among equals. */
 export function likeness(a: string, b: string): number {
-  const wordsOf = (text: string): Set<string> =>
-    new Set(text.match(/[A-Z]?[a-z\d]+|[A-Z\d]+(?![a-z])/g)?.map((word) => word.toLowerCase()));
-  const [first, second] = [wordsOf(a), wordsOf(b)];
+  const [first, second] = [new Set(wordsOf(a)), new Set(wordsOf(b))];
   return [...first].filter((word) => second.has(word)).length / (new Set([...first, ...second]).size || 1);
 }
 
@@ -76,4 +74,13 @@ export function likeliest(leaves: readonly Leaf[], name: string, count = 3): Lea
 
 export function isUnset({ value }: Leaf): boolean {
   return (value ?? "") === "";
+}
+
+export function wordsOf(name: string): string[] {
+  return name.match(/[A-Z]?[a-z\d]+|[A-Z\d]+(?![a-z])/g)?.map((word) => word.toLowerCase()) ?? [];
+}
+
+/** Whether its name says that it names an object. A mark there would hide what the other values do. */
+export function isReference({ path }: Leaf): boolean {
+  return /existing|(?:name|namespace)Override$|(?:secret|configMap|claim|account)\.?Name$/i.test(path);
 }

@@ -31,7 +31,7 @@ export class ChartRenderer {
     const chart = hash("sha256", archive) + digestOf([capabilities.kubeVersion, capabilities.apiVersions]);
     const key = hash(
       "sha256",
-      JSON.stringify([chart, releaseName, namespace, values, request.isOnce, request.hasTests]),
+      JSON.stringify([chart, releaseName, namespace, values, request.isOnce, request.hasTests, request.namesTemplates]),
     );
     const known = this.#results.get(key);
     if (known !== undefined) return JSON.parse(inflateSync(known).toString());
@@ -48,13 +48,16 @@ export class ChartRenderer {
 
   async #runTwice(chart: string, request: ChartRequest): Promise<ChartOutput> {
     const run = (key: string, edit: (files: ChartFiles) => ChartFiles): Promise<string> => {
-      const archive = this.#archives.get(key) ?? this.#archives.set(key, gzipSync(writeTar(edit(filesOf(request)))));
+      const archive =
+        this.#archives.get(key) ?? this.#archives.set(key, gzipSync(writeTar(edit(filesOf(request))), { level: 1 }));
       return runHelm(archive, request, this.#options);
     };
     const first = await run(chart, (files) => files);
-    const objects = parse(first);
+    const templates: string[] = [];
+    const objects = parse(first, (template) => templates.push(template));
     const digest = digestOf(objects);
-    if (request.isOnce) return { objects, digest };
+    const once = { objects, digest, ...(request.namesTemplates && { templates }) };
+    if (request.isOnce) return once;
     const jobs = jobNamesOf(objects);
     // A chart that refuses to be upgraded without a cluster cannot show what its Jobs would be called.
     const next =
@@ -67,7 +70,7 @@ export class ChartRenderer {
     const upgradeJobs = jobs.filter(
       (name) => !later.includes(name) && later.some((other) => !jobs.includes(other) && isNextName(name, other)),
     );
-    const output = { objects, digest, ...(upgradeJobs.length > 0 && { upgradeJobs }) };
+    const output = { ...once, ...(upgradeJobs.length > 0 && { upgradeJobs }) };
     if (digest === request.expected) return output;
     const second = await run(`${chart} later`, withLaterClock);
     const repeated = second === first ? objects : parse(second);
@@ -99,13 +102,14 @@ function filesOf({ archive, capabilities }: ChartRequest): ChartFiles {
   return withOnlyServedApis(withoutOuterReferences(files), capabilities.apiVersions);
 }
 
-function parse(output: string): KubernetesObject[] {
+function parse(output: string, onTemplate?: (template: string) => void): KubernetesObject[] {
   try {
     return parseHelmOutput(
       output,
       (template) => `the output of ${template}`,
       () => {},
     ).map(({ object, template }) => {
+      onTemplate?.(template);
       JSON.stringify(object, (key, value) => {
         if (typeof value !== "bigint") return value;
         throw new Error(`${template}: ${key} is an integer beyond 2^53, which a kind would round. Set a smaller one.`);

@@ -23,7 +23,7 @@ export function withoutOuterReferences(files: ChartFiles, onRemoved?: (path: str
  * template that asks for one that is not served is made to ask for a name that nothing has.
  */
 export function withOnlyServedApis(files: ChartFiles, apiVersions: readonly string[]): ChartFiles {
-  return editActions(files, (action) =>
+  return editActions(files, ".APIVersions.Has", (action) =>
     action.replace(/(\.APIVersions\.Has\s+")([\w.-]+\/v\d+(?:alpha|beta)\d+)"/g, (call, start, name) =>
       apiVersions.includes(name) ? call : `${start}${name}/unserved"`,
     ),
@@ -32,19 +32,19 @@ export function withOnlyServedApis(files: ChartFiles, apiVersions: readonly stri
 
 /** Moves `now` by 400 days, an hour, a minute and a second. Two runs in a row would otherwise print the same date. */
 export function withLaterClock(files: ChartFiles): ChartFiles {
-  return editActions(files, (action) => replaceCalls(action, "now", '(dateModify "9601h1m1s" now)'));
+  return editActions(files, "now", (action) => replaceCalls(action, "now", '(dateModify "9601h1m1s" now)'));
 }
 
 /** Makes `.Release.Revision` 2. Without a cluster it is always 1, and no flag sets it. */
 export function withNextRevision(files: ChartFiles): ChartFiles {
-  return editActions(files, (action) =>
+  return editActions(files, ".Release.Revision", (action) =>
     action.replace(/[\w.$]+/g, (word) => (word.endsWith(".Release.Revision") ? "2" : word)),
   );
 }
 
 /** The paths of the templates that call a function. */
 export function templatesCalling(files: ChartFiles, name: string): string[] {
-  const without = editActions(files, (action) => replaceCalls(action, name, ""));
+  const without = editActions(files, name, (action) => replaceCalls(action, name, ""));
   return [...files].flatMap(([path, content]) => (without.get(path)?.length === content.length ? [] : path));
 }
 
@@ -56,9 +56,11 @@ function replaceCalls(action: string, name: string, replacement: string): string
   return action.replace(new RegExp(`${quoted}|[\\w.$]+`, "g"), (word) => (word === name ? replacement : word));
 }
 
-function editActions(files: ChartFiles, change: (action: string) => string): ChartFiles {
+/** Edits the templates that have `word`. */
+function editActions(files: ChartFiles, word: string, change: (action: string) => string): ChartFiles {
   const token = new RegExp(`${quoted}|\\}\\}|$`, "g");
   return edit(files, /^templates\/(?!NOTES\.txt$)/, (text) => {
+    if (!text.includes(word)) return text;
     let [result, done] = ["", 0];
     for (let start = text.indexOf("{{"); start !== -1; start = text.indexOf("{{", done)) {
       token.lastIndex = start;

@@ -100,7 +100,7 @@ function howToKeep({ workload }: Mount, { wanted, isParents }: Setting): string 
     return `${mountIt}: give its construct the earlier id or name, or set the chart's values for persistence`;
   return (
     `go on rendering that ${workload.kind}: give its construct the earlier id or name, or switch it on in the chart's values. ` +
-    "If the chart has dropped the subchart that had it, import that from the earlier version's folder charts/, and render it too"
+    "If the chart has dropped the subchart that had it, import that from the earlier version's folder charts/, where it gets its parent's values, and render it too, with the values that you set for it"
   );
 }
 
