@@ -301,7 +301,7 @@ describe("the plan of an edit", () => {
     const planned = await scene.edit("plan", { replicas: 1, image: "store:2" });
     expect(planned.code).toBe(0);
     expect(summaryOf(planned)).toMatch(
-      /Data: +Backend\/a: Store\/a: StatefulSet\/a: .*data-a-1.*\n +Restarts: +.*StatefulSet\/a/,
+      /Data: +Backend\/a: Store\/a: StatefulSet\/a: .*data-a-1.*\n.*store:1 becomes store:2.*\n +Restarts: +.*StatefulSet\/a/,
     );
     expect(summaryOf(await scene.edit("plan", { without: "Store" }))).toMatch(
       /Data: +Backend\/a: Store\/a is deleted, and its data is left behind .*\n +Deletions: +Backend\/a: Store\/a/,

@@ -319,3 +319,45 @@ test("a database that loses its password is named, although its client keeps it"
   ];
   expect(await compare(before, after, [], { admin: value })).toBe("SecretUnread web");
 });
+
+const running = (
+  image: string,
+  { name = "db", list = "containers", volume = "a", reference = "Deployment/web" } = {},
+) =>
+  workload(
+    { web: "a:/data" },
+    reference,
+    {},
+    { [list]: [{ name, image, volumeMounts: [{ name: volume, mountPath: "/data" }] }] },
+  );
+
+test.for<[string, string, boolean]>([
+  ["db:15.4.0-debian-12-r3", "db:17.0.0-debian-12-r3", true],
+  ["db:15.4.0-debian-11-r3", "db:15.6.0-debian-12-r0", false],
+  ["db:v1.2", "db:v2.0", true],
+  ["db:v1.2", "db:1.3", false],
+  ["db:16-alpine", "db:15-alpine", true],
+  ["db:pg15", "db:pg16", true],
+  ["db:2.11-pg15", "db:2.11-pg16", true],
+  ["db:15", "db:latest", true],
+  ["db", "db:latest", false],
+  ["db:15@sha256:1", "db:15@sha256:2", false],
+  ["db:15@sha256:1", "db:16@sha256:2", true],
+  ["db:15@sha256:1", "mirror/db@sha256:1", false],
+  ["db:1a2b3c4", "db:9f8e7d6", false],
+  ["host:5000/db:15", "host:5000/db:15.1", false],
+  ["host:5000/db:15", "host:5000/db:16", true],
+  ["db:15", "docker.io/library/db:15", false],
+  ["db:15", "other/db:15", true],
+])("the image on a claim goes from %s to %s: %s", async ([from, to, isNamed]) => {
+  expect(await compare([running(from)], [running(to)], [claim("a")])).toBe(isNamed ? "ImageChanged web" : "");
+});
+
+test("an image counts in an init container and under another name, but not without data", async () => {
+  const upgrade = (before: object, after: object, claims = [claim("a")]) =>
+    compare([running("db:1", before)], [running("db:2", after)], claims);
+  expect(await upgrade({ list: "initContainers" }, { list: "initContainers" })).toBe("ImageChanged web");
+  expect(await upgrade({}, { name: "server", reference: "StatefulSet/next" })).toBe("ImageChanged next");
+  expect(await upgrade({ volume: "tmp" }, { volume: "tmp" })).toBe("");
+  expect(await upgrade({}, {}, [])).toBe("");
+});

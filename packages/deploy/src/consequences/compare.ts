@@ -2,6 +2,7 @@
 import { formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { gainedRights, keptPodsOf, keyOf, rollsOut } from "@slipway/objects/facts";
 import type { Change } from "../model/change.ts";
+import { findChangedImages } from "./changed-images.ts";
 import type { Comparison, Consequence } from "./consequence.ts";
 import { findContestedClaims } from "./contested-claims.ts";
 import { findCutOffServices } from "./cut-off-services.ts";
@@ -25,6 +26,7 @@ export function compareChildren(comparison: Comparison): readonly Consequence[] 
     ...deletions.flatMap(({ ref, data, retainsData }): Consequence[] =>
       data ? [{ reason: retainsData ? "DataLeftBehind" : "DataDeleted", ref, data }] : [],
     ),
+    ...findChangedImages(comparison),
     ...findDroppedSecrets(comparison),
     ...findContestedClaims(comparison),
     ...findCutOffServices(comparison),

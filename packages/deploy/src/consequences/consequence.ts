@@ -42,6 +42,9 @@ interface Place {
   readonly path: string;
 }
 
+/** What differs between two images. `unknown`: only one of their tags names a version. */
+export type ImageStep = "repository" | "major" | "unknown";
+
 /** `ref` is the object that the consequence is about: a claim for those of mounts, and otherwise a child. */
 export type Consequence = { readonly ref: ObjectRef } & (
   | { readonly reason: "ClaimUnmounted"; readonly mount: Mount }
@@ -63,6 +66,13 @@ export type Consequence = { readonly ref: ObjectRef } & (
       readonly claims: readonly ObjectRef[];
       readonly from: number;
       readonly to: number;
+    }
+  | {
+      readonly reason: "ImageChanged";
+      readonly claims: readonly ObjectRef[];
+      readonly from: string;
+      readonly to: string;
+      readonly step: ImageStep;
     }
   | { readonly reason: "RetentionShortened"; readonly policies: readonly string[] }
   | { readonly reason: "DataDeleted" | "DataLeftBehind"; readonly data: string }

@@ -1,7 +1,7 @@
 /** The topic of each consequence in a plan, and the words for it. */
 import { formatReference, type ObjectRef } from "@slipway/objects";
 import { listFirst } from "@slipway/objects/internal";
-import type { Consequence } from "./consequence.ts";
+import type { Consequence, ImageStep } from "./consequence.ts";
 
 export type Topic = "Data" | "Credentials" | "Interruptions" | "Deletions" | "Replacements" | "Restarts" | "Rights";
 
@@ -12,6 +12,12 @@ interface Row<Found> {
 }
 
 export const shortName = (ref: ObjectRef): string => formatReference({ ...ref, namespace: "" });
+
+const imageSteps: Readonly<Record<ImageStep, string>> = {
+  repository: "an image of another repository",
+  major: "another major version",
+  unknown: "what may be another major version",
+};
 
 const rows: { readonly [Reason in Consequence["reason"]]: Row<Consequence & { readonly reason: Reason }> } = {
   ClaimUnmounted: {
@@ -52,6 +58,11 @@ const rows: { readonly [Reason in Consequence["reason"]]: Row<Consequence & { re
     topic: "Data",
     says: ({ claims, from, to }) =>
       `${from === to ? "with other ordinals" : `at ${to} of ${from} replicas`}, its retention policy deletes the claim ${listClaims(claims)}`,
+  },
+  ImageChanged: {
+    topic: "Data",
+    says: ({ from, to, step, claims }) =>
+      `${from} becomes ${to}, so ${imageSteps[step]} gets the data of the claim ${listClaims(claims)}`,
   },
   RetentionShortened: {
     topic: "Data",
