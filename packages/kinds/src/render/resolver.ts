@@ -90,7 +90,7 @@ export async function resolveRender(
   secrets.setSubject(input.name);
   for (const name of input.publicNames ?? []) secrets.addPublicName(name);
   secrets.addGenerated(values);
-  secrets.addObjects(input.observed);
+  secrets.addOwnObjects(input.observed);
   const fetched: Fetched[] = [];
   const generated: Record<string, string> = {};
   const keep = (more: RenderInput["secrets"]): void => {
@@ -103,7 +103,7 @@ export async function resolveRender(
     const result = await run(fetched);
     if (result.outcome === "rendered") {
       keep(result.generated);
-      secrets.addObjects(result.children.map(({ value }) => value.toJSON()));
+      secrets.addOwnObjects(result.children.map(({ value }) => value.toJSON()));
       if (fetched.some(({ output }) => output?.repeated !== undefined)) {
         const second = await run(fetched.map((each) => ({ ...each, objects: each.output?.repeated ?? each.objects })));
         const random = findRandomOutput(result, second.outcome === "rendered" ? second : undefined);
@@ -120,7 +120,8 @@ export async function resolveRender(
     if (chart !== undefined) keep(chart.generated);
     const answer =
       findRead(given, question) ?? (await fetchAnswer(question, input, bytesRead(fetched), options, chart));
-    secrets.addObjects(answer.objects);
+    if (question.sort === "chart") secrets.addOwnObjects(answer.objects);
+    else secrets.addObjects(answer.objects);
     fetched.push(answer);
   }
 }

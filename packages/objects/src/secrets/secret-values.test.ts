@@ -103,3 +103,18 @@ test.for([
   secrets.addObjects([{ apiVersion: "v1", kind: "Secret", metadata: { name: "a" }, stringData }]);
   expect(secrets.mask(text)).toBe(masked ?? text);
 });
+
+test("an object's name is readable although its own Secret repeats it, unless it has a secret from elsewhere", () => {
+  const secrets = withData({ account: "looked-up" });
+  secrets.addGenerated({ key: "GeneRated" });
+  const stringData = { host: "shop-db", password: "postgres", a: "looked-up", b: "generated" };
+  const names = ["shop-db", "postgres", "a-looked-up", "a-generated"];
+  secrets.addOwnObjects(names.map((name) => ({ apiVersion: "v1", kind: "Secret", metadata: { name }, stringData })));
+  expect(names.map((name) => secrets.mask(`Job/${name}`))).toEqual([
+    "Job/shop-db",
+    "Job/postgres",
+    "Job/a-***",
+    "Job/a-***",
+  ]);
+  expect(secrets.mask("the claim data-shop-db-0, PASSWORD=postgres")).toBe("the claim data-shop-db-0, PASSWORD=***");
+});

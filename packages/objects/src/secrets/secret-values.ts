@@ -1,4 +1,4 @@
-import { textMapAt } from "../json/fields.ts";
+import { objectAt, objectsAt, textAt, textMapAt } from "../json/fields.ts";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
 import type { Difference } from "../manifests/diff.ts";
 import { decodeBase64, decodeUtf8, encodeUtf8 } from "./base64.ts";
@@ -11,12 +11,19 @@ import { isSecret } from "./secret.ts";
 /** Shorter values occur in texts by chance, and masking them would garble those. */
 const minLength = 6;
 
+/** A credential of this length is not in a name by chance. It may be derived from a generated value. */
+const minStrongLength = 12;
+
 /**
  * The values that one render has handled and that nobody may read in a message, a plan or a status. Most renders say
  * nothing, so the values are examined only once there is a text to search.
  */
 export class SecretValues {
-  #unread: JsonObject[] = [];
+  readonly #unread: { readonly object: JsonObject; readonly isOwn: boolean }[] = [];
+  /** The names and images of the render's own objects. */
+  readonly #names = new Set<string>();
+  /** The values that are masked even inside those. */
+  readonly #guarded = new Set<string>();
   readonly #all = new Set<string>();
   readonly #confidential = new Set<string>();
   /** For each value of a Secret, whether every key that has it names a user or a database. */
@@ -26,7 +33,10 @@ export class SecretValues {
   #quotations: Quotations | undefined;
 
   addGenerated(values: Readonly<Record<string, string>>): void {
-    for (const value of Object.values(values)) this.#add([], [value]);
+    for (const value of Object.values(values)) {
+      this.#add([value.toLowerCase()], [value]); // a name has it in lower case
+      if (value.length >= minLength) this.#guarded.add(value).add(value.toLowerCase());
+    }
   }
 
   /** A Secret's value that is only a part of this name is no secret. Charts often use their own name as a default. */
@@ -41,7 +51,18 @@ export class SecretValues {
 
   /** Adds the data of those objects that are Secrets. */
   addObjects(objects: Iterable<JsonValue | undefined>): void {
-    for (const object of objects) if (isJsonObject(object) && isSecret(object)) this.#unread.push(object);
+    for (const object of objects)
+      if (isJsonObject(object) && isSecret(object)) this.#unread.push({ object, isOwn: false });
+  }
+
+  /** Adds objects that the render makes or has made. Their names and images stay readable although one of these Secrets repeats them. */
+  addOwnObjects(objects: Iterable<JsonValue | undefined>): void {
+    for (const object of objects) {
+      if (!isJsonObject(object)) continue;
+      if (isSecret(object)) this.#unread.push({ object, isOwn: true });
+      this.#names.add(textAt(object, "metadata", "name"));
+      for (const image of imagesOf(object)) this.#names.add(image);
+    }
   }
 
   /** Masks the values, and long parts of them, because a text may have been cut. */
@@ -52,11 +73,22 @@ export class SecretValues {
     for (const [start, end] of this.#quotations.in(text).toSorted(([a], [b]) => a - b)) {
       const part = text.slice(start, end).replace(/^\W|\W$/g, "");
       if (part.length >= minLength && !values.has(part) && this.#subject.includes(part)) continue;
-      if (this.#isNameInWord(text, start, end)) continue;
+      if (this.#isNameInWord(text, start, end) || this.#isInOwnName(text, text.indexOf(part, start), part)) continue;
       if (start > done || result === "") result += text.slice(done, start) + MASK;
       done = Math.max(done, end);
     }
     return result + text.slice(done);
+  }
+
+  /** A password that equals a name is readable only after a kind, where nothing says that it is one. */
+  #isInOwnName(text: string, start: number, part: string): boolean {
+    const surrounds = (name: string): boolean =>
+      name.includes(part) &&
+      text.slice(Math.max(start + part.length - name.length, 0), start + name.length).includes(name);
+    if (![...this.#names].some(surrounds)) return false;
+    const quoted = text.slice(Math.max(start - 1, 0), start + part.length + 1);
+    if (new Quotations(this.#guarded, { findsParts: true }).in(quoted).length > 0) return false;
+    return !this.isRevealedBy(quoted) || /\b[A-Z]\w+\/[a-z\d./-]*$/.test(text.slice(Math.max(start - 400, 0), start));
   }
 
   /** The user `postgres` is not quoted by the image `postgres:12`, by a folder or by a container's name in a path. */
@@ -91,18 +123,28 @@ export class SecretValues {
   }
 
   #values(): ReadonlySet<string> {
-    for (const secret of this.#unread.splice(0)) {
-      for (const [key, bytes] of bytesOf(secret)) {
+    for (const { object, isOwn } of this.#unread.splice(0)) {
+      for (const [key, bytes] of bytesOf(object)) {
         const text = decodeUtf8(bytes);
         const isPrivate = (value: string): boolean => !this.#publicNames.some((name) => name.includes(value));
         const parts = confidentialParts(key, text).filter(isPrivate);
         const isName = isNameKey(key) && /^[a-z][\w-]{0,22}$/.test(text);
         this.#isName.set(text.trim(), isName && this.#isName.get(text) !== false);
-        if (text.length >= minLength && isPrivate(text))
-          this.#add([text, text.trim(), bytes], parts.includes(text) ? [...parts, bytes] : parts);
+        if (text.length < minLength || !isPrivate(text)) continue;
+        this.#add([text, text.trim(), bytes], parts.includes(text) ? [...parts, bytes] : parts);
+        for (const value of this.#guardedIn(key, text.trim(), parts, isOwn)) this.#guarded.add(value);
       }
     }
     return this.#all;
+  }
+
+  /** Another's Secret may repeat a name too, as a host or as that of the instance. */
+  #guardedIn(key: string, value: string, credentials: readonly string[], isOwn: boolean): readonly string[] {
+    const isStrong = (each: string): boolean =>
+      each.length >= minStrongLength && !(this.#subject && each.includes(this.#subject));
+    if (isOwn) return credentials.filter(isStrong);
+    const isAddress = /host(?:[-_.]?name)?$/i.test(key) || this.#subject.includes(value);
+    return [...credentials, ...(isAddress ? [] : [value])].filter(({ length }) => length >= minLength);
   }
 
   #add(harmless: readonly string[], confidential: readonly string[]): void {
@@ -114,6 +156,11 @@ export class SecretValues {
     }
     this.#quotations = undefined;
   }
+}
+
+function imagesOf(object: JsonObject): readonly string[] {
+  const pod = objectAt(objectAt(object, "spec").jobTemplate ?? object, "spec", "template", "spec");
+  return [...objectsAt(pod, "containers"), ...objectsAt(pod, "initContainers")].map((each) => textAt(each, "image"));
 }
 
 /** The values of a Secret, with one character per byte. Data that is not base64 counts as it is. */
