@@ -48,7 +48,7 @@ describe.skipIf(helm === undefined)("a chart in a kind (needs helm)", { timeout:
       const definition: KindDefinition = JSON.parse(text.replaceAll("test.example", kind.kind.group));
       const before = runs().length;
       const preview = await previewKind(definition, platform().admin, platform().renderer);
-      return [formatIgnoredValues("Thing", preview).trim(), runs().length - before];
+      return [formatIgnoredValues("Thing", preview).join("\n"), runs().length - before];
     };
     const [nothing, usual] = await plan(first);
     expect(nothing).toBe("");

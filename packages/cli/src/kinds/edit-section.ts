@@ -6,6 +6,7 @@ import type { JsonObject, KubeClient } from "@slipway/objects";
 import type { CliHost } from "../host.ts";
 import { deletedRefs } from "../plan/format-plan.ts";
 import { mayHaveInstance, noteDeletedData } from "./deletion-notes.ts";
+import { totalRequests } from "./format-requests.ts";
 import { openRenderer } from "./renderer.ts";
 import { type KindSection, type Subject, sectionOf } from "./subjects.ts";
 
@@ -62,6 +63,7 @@ async function addEdits(
         isEstimated ? ["You may not write these children, so the server has not checked their changes.\n"] : [],
     }),
   );
-  const data = { ...section?.data, edits } as unknown as JsonObject; // previews are plain data
+  const summed = edits.map((each) => ({ ...each, ...totalRequests(each.instances) }));
+  const data = { ...section?.data, edits: summed } as unknown as JsonObject; // previews are plain data
   return sectionOf([...(section?.subjects ?? []), ...subjects], data, section?.show ?? ((whole) => whole));
 }

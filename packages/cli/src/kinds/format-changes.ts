@@ -2,53 +2,94 @@
 import { describeReplacement } from "@slipway/deploy/engine";
 import type { ChildChange } from "@slipway/kinds/controller";
 import { printable } from "@slipway/kinds/operations";
-import { type Difference, formatDifference, formatReference } from "@slipway/objects";
-import { andMore } from "@slipway/objects/internal";
+import { type Difference, formatDifference, formatJson, formatReference, objectAt } from "@slipway/objects";
+import { groupBy } from "@slipway/objects/facts";
+import { andMore, listFirst } from "@slipway/objects/internal";
+import { chooseDifferences, isEssential } from "../plan/choose-differences.ts";
 import { formatLines } from "../plan/format-lines.ts";
 import type { Row } from "../plan/format-plan.ts";
+import { countLines } from "./repeated-rows.ts";
+import { foldDifferences, foldLabels } from "./shared-changes.ts";
 
-/** How much a plan shows of one child and of one file. `slipway diff` shows everything. */
-const shown = { differences: 3, lines: 20 } as const;
+/** How much a plan shows of one file, and of the names of children that change alike. `slipway diff` shows everything. */
+const shown = { lines: 20, names: 5 } as const;
+
+/** If an instance's rows take more lines than these, most of what is not essential is only counted. */
+const maxLines = 30;
+
+type Detail = "complete" | "lines" | "counts";
 
 export function describeChanges(changes: readonly ChildChange[], isComplete: boolean): Row[] {
-  const labels = changes.flatMap(({ differences }) => differences.flatMap((each) => asVersionLabel(each) ?? []));
-  if (isComplete || labels.length < 2) return changes.map((change) => describeChange(change, isComplete));
-  const rows = changes.flatMap((change) => {
-    const differences = change.differences.filter((each) => asVersionLabel(each) === undefined);
-    const isFolded = change.action === "change" && differences.length === 0 && !change.restarts;
-    return isFolded ? [] : describeChange({ ...change, differences }, false);
-  });
-  const count = changes.filter(({ differences }) => differences.some(asVersionLabel)).length;
-  const name = `labels of ${count} ${count === 1 ? "object" : "objects"}`;
-  return [...rows, { sign: "~", name, facts: [printable([...new Set(labels)].join(", "))] }];
+  if (isComplete) return changes.map((change) => describeChange(change, "complete"));
+  const rows = describeFolded(changes, "lines");
+  return countLines(rows) > maxLines ? describeFolded(changes, "counts") : rows;
 }
 
-/** Words the change of a label that only carries a version. A selector is never folded. */
-function asVersionLabel(difference: Difference): string | undefined {
-  const [, key] = /(?:^|\.)metadata\.labels(?:\.|\[")([^"]*(?:chart|version))(?:"\])?$/i.exec(difference.path) ?? [];
-  return key === undefined || difference.change !== "changed"
-    ? undefined
-    : formatDifference({ ...difference, path: key });
+function describeFolded(changes: readonly ChildChange[], detail: Detail): Row[] {
+  const labels = foldLabels(changes);
+  const { shared, rest } = foldDifferences(labels.rest);
+  const rows = rest
+    .filter(({ action, differences, restarts }) => action !== "change" || differences.length > 0 || restarts)
+    .map((change) => describeChange(change, detail));
+  for (const { children, differences } of shared) {
+    const names = listFirst(children.map(nameOf), differences.some(isEssential) ? children.length : shown.names);
+    rows.push({
+      sign: "~",
+      name: `${children.length} objects alike`,
+      facts: [`${names}:`, ...describeDifferences(differences, detail)],
+    });
+  }
+  const { count, texts } = labels.shared;
+  const name = `labels of ${count} ${count === 1 ? "object" : "objects"}`;
+  return count === 0 ? rows : [...rows, { sign: "~", name, facts: [printable(texts.join(", "))] }];
+}
+
+function nameOf({ action, ref, parent }: ChildChange): string {
+  return printable(formatReference(ref) + (parent === undefined || action === "generate" ? "" : ` of ${parent}`));
 }
 
 function describeNewSecrets({ differences }: ChildChange): string[] {
   return differences.map(({ path }) => printable(`secret(${JSON.stringify(path)}) gets a new value`));
 }
 
-function describeChange(change: ChildChange, isComplete: boolean): Row {
-  const { action, ref, differences, restarts, parent } = change;
-  const name = printable(formatReference(ref) + (parent === undefined || action === "generate" ? "" : ` of ${parent}`));
+function describeChange(change: ChildChange, detail: Detail): Row {
+  const { action, ref, differences, restarts } = change;
+  const name = nameOf(change);
   if (action === "create") return { sign: "+", name, facts: [] };
   if (action === "generate") return { sign: "+", name, facts: describeNewSecrets(change) };
   if (action === "delete") return { sign: "-", name, facts: ["is deleted"] };
   if (action === "keep") return { sign: "o", name, facts: ["is no longer rendered, and stays with its data"] };
-  const some = isComplete ? differences : differences.toSorted((a, b) => rank(a) - rank(b)).slice(0, shown.differences);
-  const facts = [
-    ...some.flatMap((each) => describeDifference(each, isComplete)),
-    ...andMore(differences.length - some.length, "see slipway diff"),
-  ];
+  const facts = describeDifferences(differences, detail);
   if (action === "recreate") return { sign: "±", name, facts: [describeReplacement(ref), ...facts] };
   return { sign: "~", name, facts: restarts ? [...facts, "its pods restart"] : facts };
+}
+
+function describeDifferences(differences: readonly Difference[], detail: Detail): readonly string[] {
+  if (detail === "complete") return differences.flatMap((each) => describeDifference(each, detail));
+  const some = chooseDifferences(
+    differences.toSorted((a, b) => rank(a) - rank(b)),
+    detail === "counts" ? 1 : undefined,
+  );
+  const lines = [...groupBy(some, (each) => listOf(each) ?? each.path)].flatMap(([list, items]) =>
+    items.length === 1
+      ? describeDifference(items[0], detail)
+      : printable(`${list} ${items.map(describeItem).join(", ")}`),
+  );
+  return [...lines, ...andMore(differences.length - some.length, "see slipway diff")];
+}
+
+/** The volumes or mounts that one list gains share a line, and so do those that it loses. */
+function listOf({ path, change }: Difference): string | undefined {
+  const [, list] = /^(.*\.(?:volumes|volumeMounts))\[\w+="[^"]*"\]$/.exec(path) ?? [];
+  return list && `${list}: ${change}`;
+}
+
+function describeItem(difference: Difference): string {
+  const item = "after" in difference ? difference.after : difference.before;
+  const { name, mountPath, subPath, ...others } = objectAt(item);
+  if (name === undefined) return formatJson(item);
+  const place = (subPath ? `/${subPath}` : "") + (mountPath ? ` at ${mountPath}` : "");
+  return `${name}${place}${Object.keys(others).length > 0 ? ` ${formatJson(others)}` : ""}`;
 }
 
 /** Images, volumes and selectors come first, and labels and checksums last. */
@@ -57,10 +98,11 @@ function rank({ path }: Difference): number {
   return path.endsWith(".image") ? 0 : /\.(?:volume|selector|serviceName|replicas)/.test(path) ? 1 : 2;
 }
 
-function describeDifference(difference: Difference, isComplete: boolean): readonly string[] {
-  const [head, ...lines] = formatLines(difference, true) ?? [formatDifference(difference)];
+function describeDifference(difference: Difference, detail: Detail): readonly string[] {
+  const [isComplete, hasLines] = [detail === "complete", detail !== "counts" || isEssential(difference)];
+  const [head, ...lines] = formatLines(difference, hasLines) ?? [formatDifference(difference)];
   const wanted = isComplete ? lines : lines.filter((line) => /^ {2}[-+]/.test(line));
-  const some = isComplete ? wanted : wanted.slice(0, shown.lines);
+  const some = isComplete || isEssential(difference) ? wanted : wanted.slice(0, shown.lines);
   const more = andMore(wanted.length - some.length, "see slipway diff").map((line) => `  ${line}`);
   return [printable(head ?? ""), ...some, ...more];
 }

@@ -1,14 +1,15 @@
 import type { ChildChange, InstancePreview, KindPreview } from "@slipway/kinds/controller";
 import type { KindDefinition } from "@slipway/kinds/definitions";
 import { countInstances, printable } from "@slipway/kinds/operations";
-import { formatReference } from "@slipway/objects";
+import { formatDifference, formatReference } from "@slipway/objects";
 import { groupBy, remedy } from "@slipway/objects/facts";
 import { andMore, listFirst } from "@slipway/objects/internal";
+import { isEssential } from "../plan/choose-differences.ts";
 import { type FormatPlanOptions, formatRows, type Row } from "../plan/format-plan.ts";
 import { clustersOf, foldTextsOf, type Line, type Part } from "../plan/lines.ts";
 import { describeChanges } from "./format-changes.ts";
-import { formatIgnoredValues } from "./format-ignored-values.ts";
 import { type Group, groupAlike } from "./group-previews.ts";
+import { withoutRepeats } from "./repeated-rows.ts";
 
 /** How much a plan shows. `slipway diff` shows everything. */
 const shown = { groups: 10, instances: 5, remedies: 20 } as const;
@@ -25,7 +26,6 @@ export function afterInstances(kind: string, preview: KindPreview, options: List
     ...preview.refusals.map((refusal) => `\n${kind} is refused: ${printable(refusal)}\n`),
     ...(preview.warnings ?? []).map((warning) => `\nWarning: ${printable(`${kind}: ${warning}`)}\n`),
     preview.failsAfterUnfinished ? `${printable(back)}\n` : "",
-    formatIgnoredValues(kind, preview),
     formatFormerUses(kind, preview, options),
   ];
 }
@@ -83,17 +83,45 @@ export function instanceLines(all: readonly Part<Listed>[], options: ListStyle):
     instances.filter((each) => each.failure || isChanging(each)).map((each) => ({ ...each, of })),
   );
   const groups = groupAlike(listed.sort((a, b) => rank(a) - rank(b)));
-  const most = options.isComplete === true ? Number.POSITIVE_INFINITY : shown.groups;
-  const left = groups.slice(most).flatMap(({ previews }) => previews);
+  const chosen = options.isComplete === true ? new Set(groups) : chooseGroups(groups);
+  const left = groups.flatMap((group) => (chosen.has(group) ? [] : group.previews));
+  const described = [...chosen].map((group) => ({
+    group,
+    instance: printable(group.previews[0]?.instance ?? ""),
+    rows: describeChanges(group.effect.changes, options.isComplete === true),
+  }));
+  // Several clusters may have an instance of one name, so a reference stays within one.
+  const earlier = (index: number, { previews }: (typeof groups)[number]): typeof described =>
+    described
+      .slice(0, options.isComplete === true ? 0 : Math.min(index, shown.groups))
+      .filter(({ group }) => group.previews[0]?.of === previews[0]?.of);
   return [
     { text: "", of: clustersOf(parts) },
     ...foldTextsOf(parts.map(({ of, heading }) => ({ of, value: [heading] }))),
-    ...groups.slice(0, most).flatMap((group) => groupLines(group, options)),
+    ...described.flatMap((each, index) =>
+      groupLines(each.group, withoutRepeats(each, earlier(index, each.group)), options),
+    ),
     ...andMore(left.length, "see slipway diff").map((text) => ({ text, of: clustersOf(left) })),
     ...foldTextsOf(
       parts.map(({ of, instances, total = instances.length }) => ({ of, value: [formatCounts(instances, total)] })),
     ),
   ];
+}
+
+/** The first groups, and each further one that changes an image, a command or a volume as none before it does. */
+function chooseGroups<Each extends Group<InstancePreview>>(groups: readonly Each[]): ReadonlySet<Each> {
+  const seen = new Set<string>();
+  const chosen = groups.filter(({ effect, previews }, index) => {
+    const { size } = seen;
+    const own = new RegExp(
+      `<name>|<namespace>|-c8[\\da-f]{6}\\b|\\b(?:${previews[0]?.instance.replace("/", "|")})\\b`,
+      "g",
+    );
+    for (const each of effect.changes.flatMap(({ differences }) => differences.filter(isEssential)))
+      seen.add(formatDifference(each).replace(own, ""));
+    return index < shown.groups || seen.size > size;
+  });
+  return new Set(chosen);
 }
 
 function isChanging({ changes, hooks, waits }: InstancePreview): boolean {
@@ -124,15 +152,12 @@ function formatCounts(moving: readonly InstancePreview[], total: number): string
 }
 
 function groupLines(
-  {
-    previews,
-    remedies,
-    effect: { failure, waits, warnings, changes, hooks },
-  }: Group<InstancePreview & { readonly of: string }>,
+  { previews, remedies, effect: { failure, waits, warnings, hooks } }: Group<InstancePreview & { readonly of: string }>,
+  children: readonly Row[],
   options: ListStyle,
 ): readonly Line[] {
   const { isComplete = false, hasColors } = options;
-  const rows = betweenHooks(describeChanges(changes, isComplete), hooks);
+  const rows = betweenHooks(children, hooks);
   if (warnings !== undefined) rows.push({ sign: "o", name: "Warning", facts: warnings.map(printable) });
   if (waits !== undefined) {
     rows.push({ sign: "o", name: "Waiting", facts: [printable(waits), "its other changes are not known before that"] });

@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
 import { describeChanges } from "./format-changes.ts";
+import { instanceLines } from "./format-preview.ts";
 import { readGains, summaryLines } from "./format-summary.ts";
 import { groupAlike } from "./group-previews.ts";
+import { summariesOf } from "./subjects.ts";
 
 const rbac = "rbac.authorization.k8s.io";
 const ref = (kind: string, name: string, group = "") => ({ group, version: "v1", kind, namespace: "", name });
@@ -77,4 +79,69 @@ test.for([
     changes: [{ ...changesOf("a")[2], differences: [changed(path, "0".repeat(64), digit.repeat(64))] }],
   }));
   expect(groupAlike(previews)).toHaveLength(count);
+});
+
+type Child = Parameters<typeof describeChanges>[0][number];
+const child = (name: string, ...differences: Child["differences"]): Child => ({
+  action: "change",
+  ref: ref("Deployment", name),
+  differences,
+  restarts: false,
+});
+const textOf = (lines: readonly { text: string }[]) => lines.map(({ text }) => text).join("\n");
+const listed = (instances: { instance: string; changes: Child[] }[]) =>
+  textOf(instanceLines([{ of: "", value: { heading: "", instances } }], {}));
+const web = 'spec.template.spec.containers[name="web"]';
+const many = [..."abcdefghijkl"];
+
+test("what many objects gain is said once, also where they had no labels", () => {
+  const changes = many.map((name) =>
+    child(
+      name,
+      { change: "added", path: "metadata.labels", after: { team: "x", part: name } },
+      changed("metadata.annotations.owner"),
+    ),
+  );
+  expect(describeChanges(changes, false).map(({ name, facts }) => [name, facts.at(-1)])).toEqual([
+    ["12 objects alike", 'metadata.annotations.owner: "1" → "2"'],
+    ["labels of 12 objects", 'team: added "x", part: added, with 12 values'],
+  ]);
+});
+
+test("no image, command or volume is left out, of a child or with a group", () => {
+  const essential = [`${web}.image`, `${web}.command`, `${web}.args`, 'spec.template.spec.volumes[name="a"].secret'];
+  const instances = many.map((each) => ({
+    instance: `n/x${each}`,
+    changes: [child("web", changed("spec.other", each))],
+  }));
+  const last = child("web", ...[...many.map((each) => `spec.${each}`), ...essential].map((path) => changed(path)));
+  const text = listed([...instances, { instance: "n/last", changes: [last] }]);
+  for (const part of [...essential, "and 12 more", "and 2 more"]) expect(text).toContain(part);
+});
+
+test("a later group refers to an earlier one, and shows what differs", () => {
+  const children = (start: string) => many.map((each) => child(`${start}-${each}x`, changed(`spec.${each}`)));
+  const text = listed([
+    { instance: "n/shop", changes: children("shop-redis") },
+    { instance: "n/my-redis", changes: [...children("my-redis"), child("more", changed("spec.z"))] },
+  ]);
+  expect(text).toMatch(/n\/my-redis\n +~ as for n\/shop +all of its changes\n +~ Deployment\/more .*\n2 instances/);
+});
+
+test("the summary follows its cause, and has every restart and the total of the requests", () => {
+  const consequences = many.map(
+    (each) => ({ topic: "Restarts", reason: "Restarted", text: `Deployment/${each}` }) as const,
+  );
+  const requests = [{ cpuMillis: 500, memoryBytes: -(2 ** 29), storageBytes: 5e9 }];
+  const instances = ["n/x", "n/y"].map((instance) => ({ instance, changes: [], consequences, requests }));
+  const text = textOf(
+    summariesOf([
+      { of: "", value: [{ title: "App", heading: "", instances, causes: ["Warning: why"], after: () => [] }] },
+    ]),
+  );
+  expect(text).toMatch(/^Warning: why\nSummary of App\n/);
+  expect(text.match(/Deployment/g)).toHaveLength(12);
+  expect(text).toMatch(
+    /CPU \+500m, memory -512Mi, storage \+5G each .*\n +CPU \+1, memory -1Gi, storage \+10G in total/,
+  );
 });

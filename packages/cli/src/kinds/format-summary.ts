@@ -15,6 +15,7 @@ import { foldTexts, gainedRights, hasStatusCode } from "@slipway/objects/facts";
 import { andMore } from "@slipway/objects/internal";
 import { clustersOf, foldTextsOf, type Line, type Part } from "../plan/lines.ts";
 import { alignColumns } from "../plan/print-plan.ts";
+import { describeRequests } from "./format-requests.ts";
 
 const maxFacts = 6;
 
@@ -26,6 +27,8 @@ const topics = [
   "Deletions",
   "Replacements",
   "Restarts",
+  "New workloads",
+  "Requests",
   "Hooks",
   "Actions",
   "Rights",
@@ -34,13 +37,14 @@ const topics = [
 type Topic = (typeof topics)[number];
 
 function factsOf(
-  { instance, failure, consequences = [], hooks = [], actions = [] }: InstancePreview,
+  { instance, failure, consequences = [], hooks = [], actions = [], newWorkloads = [] }: InstancePreview,
   topic: Topic,
 ): readonly string[] {
   const nameOf = (ref: ObjectRef): string =>
     formatReference(instance.startsWith(`${ref.namespace}/`) ? { ...ref, namespace: "" } : ref);
   if (topic === "Hooks") return hooks.map(({ ref, event }) => `${nameOf(ref)} runs at ${event}`);
   if (topic === "Actions") return actions;
+  if (topic === "New workloads") return newWorkloads;
   if (topic === "Failures")
     return failure?.isNew && !consequences.some(({ isRefused }) => isRefused) ? [failure.reason] : [];
   return consequences.flatMap((each) =>
@@ -58,27 +62,48 @@ interface Summarized {
 
 export function summaryLines(title: string, parts: readonly Part<Summarized>[]): readonly Line[] {
   const rows = topics.flatMap((topic) => {
-    const all = parts.flatMap(({ of, value }) =>
-      value.instances.flatMap((each) =>
-        [...new Set(factsOf(each, topic))].map((text) => ({ of, instance: each.instance, text })),
-      ),
-    );
-    const isRefused = ({ text }: { readonly text: string }): number => Number(text.startsWith("refused: "));
-    const facts = foldTexts(all)
-      .toSorted((a, b) => isRefused(b) - isRefused(a))
-      .map(({ text, items }) => ({ text: `${text} (${countInstances(items.length)})`, of: clustersOf(items) }));
-    const hidden = [...new Set(facts.slice(maxFacts).flatMap(({ of }) => of))];
-    const lines = [
-      ...foldTextsOf(parts.map(({ of, value }) => ({ of, value: (value.ofKind?.[topic] ?? []).map(printable) }))),
-      ...facts.slice(0, maxFacts),
-      ...andMore(facts.length - maxFacts, "see slipway diff").map((text) => ({ text, of: hidden })),
-    ];
+    const ofKind = parts.map(({ of, value }) => ({
+      of,
+      value: topic === "Requests" ? describeRequests(value.instances) : (value.ofKind?.[topic] ?? []).map(printable),
+    }));
+    const lines = [...foldTextsOf(ofKind), ...factLines(topic, parts)];
     return lines.map(({ text, of }, index) => ({ of, cells: [index === 0 ? `  ${topic}:` : "", printable(text)] }));
   });
   if (rows.length === 0) return [];
   const aligned = alignColumns(rows.map(({ cells }) => cells));
   const heading = { text: `Summary of ${title}`, of: [...new Set(rows.flatMap(({ of }) => of))] };
   return [heading, ...rows.map(({ of }, index) => ({ text: aligned[index] ?? "", of }))];
+}
+
+/** Refusals come first. No image, restart or new workload is left out. */
+function factLines(topic: Topic, parts: readonly Part<Summarized>[]): readonly Line[] {
+  const isWhole = topic === "Restarts" || topic === "Replacements" || topic === "New workloads";
+  const all = parts.flatMap(({ of, value }) =>
+    value.instances.flatMap((each) =>
+      [...new Set(factsOf(each, topic))].map((text) => {
+        const isImage = each.consequences?.some((cost) => cost.reason === "ImageChanged" && cost.text === text);
+        return { of, instance: each.instance, text, isKept: isWhole || isImage === true };
+      }),
+    ),
+  );
+  const exact = foldTexts(all);
+  // A generated name ends with a hash, which would give each instance a line of its own.
+  const folded =
+    exact.length <= maxFacts
+      ? exact
+      : foldTexts(
+          all.map((each) => (each.isKept ? { ...each, text: each.text.replace(/-c8[\da-f]{6}\b/g, "-*") } : each)),
+        );
+  const isRefused = ({ text }: { readonly text: string }): number => Number(text.startsWith("refused: "));
+  const facts = folded.toSorted((a, b) => isRefused(b) - isRefused(a));
+  const hidden = new Set(facts.filter(({ items }) => !items[0]?.isKept).slice(maxFacts));
+  const of = clustersOf([...hidden].flatMap(({ items }) => items));
+  return [
+    ...facts
+      .filter((each) => !hidden.has(each))
+      .map(({ text, items }) => ({ text: `${text} (${countInstances(items.length)})`, of: clustersOf(items) })),
+    ...andMore(hidden.size, "see slipway diff").map((text) => ({ text, of })),
+  ];
 }
 
 /** Says which rights the account of a published kind gains with these objects. The plan reports a role that cannot be read. */

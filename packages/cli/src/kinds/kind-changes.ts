@@ -24,8 +24,10 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { CliHost } from "../host.ts";
+import { formatIgnoredValues } from "./format-ignored-values.ts";
 import { formatMissingPodRight } from "./format-pod-right.ts";
 import { afterInstances, formatWiderRights } from "./format-preview.ts";
+import { totalRequests } from "./format-requests.ts";
 import { formatProof, formatSchedule } from "./format-schedule.ts";
 import { readGains } from "./format-summary.ts";
 import { hideCode } from "./hide-code.ts";
@@ -90,17 +92,17 @@ export async function previewKinds(
     await assertFormatsServed(definitions, client, signal);
   }
 
-  const [{ previewKind, previewRelease }, { findRoleWithoutPodRight, innermostFirst, setNameOf }] = await Promise.all([
-    import("@slipway/kinds/controller"),
-    import("@slipway/kinds/publish"),
-  ]);
+  const [
+    { planningClient, previewKind, previewRelease, previewsForReader },
+    { findRoleWithoutPodRight, innermostFirst, setNameOf },
+  ] = await Promise.all([import("@slipway/kinds/controller"), import("@slipway/kinds/publish")]);
   await using renderer = await openRenderer(host);
   const previewed: Previewed[] = [];
   const released = innermostFirst(definitions.map((definition) => ({ kind: { definition } }))).map(
     ({ kind }) => kind.definition,
   );
   const input = objects.filter((each): each is KubernetesObject => isJsonObject(each.metadata));
-  const lister = readingOnce(client);
+  const [lister, planning] = [readingOnce(client), planningClient(client)];
   for (const definition of released.toReversed()) {
     const outer = previewed.map(({ preview }) => preview);
     const onProgress = printingCounts(definition.spec.kind, host);
@@ -108,7 +110,7 @@ export async function previewKinds(
       definition,
       withoutWaves: await describeSettings(definition, objects, lister, signal),
       gains: await readGains(definition.metadata.name ?? "", objects, client, signal),
-      preview: await previewKind(definition, client, renderer, {
+      preview: await previewKind(definition, planning, renderer, {
         signal,
         onProgress,
         released,
@@ -120,17 +122,18 @@ export async function previewKinds(
     });
   }
   const { ordered, schedules, notes, proof = [] } = await previewRelease(previewed, lister, host.server.now(), signal);
-  const kinds = ordered.flatMap((definition) => {
-    const schedule = schedules.get(definition);
-    return previewed
-      .filter((each) => each.definition === definition)
-      .map((each) => ({ ...each, preview: { ...each.preview, ...(schedule && { schedule }) } }));
-  });
+  const kinds: Previewed[] = [];
+  for (const each of ordered.flatMap((next) => previewed.filter(({ definition }) => definition === next))) {
+    const schedule = schedules.get(each.definition);
+    const moving = await previewsForReader(each.preview.moving, { client: planning, reader: lister, renderer, signal });
+    kinds.push({ ...each, preview: { ...each.preview, moving, ...(schedule && { schedule }) } });
+  }
   const replaced = await lister.list(kindDefinitionKind, { signal }).catch(() => undefined);
   const pending: JsonObject[] = [];
   const data = kinds.map(({ definition, preview, withoutWaves }) => ({
     definition: definition.metadata.name,
     ...preview,
+    ...totalRequests(preview.moving),
     ...(withoutWaves.length > 0 && { withoutWaves }),
     moving: preview.moving.map(({ effects: _, ...shown }) => shown),
   }));
@@ -151,6 +154,7 @@ export async function previewKinds(
             instances: preview.moving,
             total: preview.total,
           },
+          causes: formatIgnoredValues(kind, preview),
           ofKind: { Failures: preview.refusals.length > 0 ? ["its definition is refused"] : [], Rights: gains },
           withoutWaves: withoutWaves.map((text) => `${kind}: ${text}`),
           before: formatWiderRights(definition.spec),

@@ -18,6 +18,8 @@ export interface Subject {
   /** The number of instances, including those that do not move. @default those in `instances` */
   readonly total?: number | undefined;
   readonly ofKind?: OfKind | undefined;
+  /** Warnings that may explain the refusals of any kind, and so come before all summaries. */
+  readonly causes?: readonly string[] | undefined;
   /** What reaches all instances at once. None of it is ever left out. */
   readonly withoutWaves?: readonly string[] | undefined;
   /** Whole lines that come before and after the instances. */
@@ -52,7 +54,12 @@ export function summariesOf(parts: readonly Part<readonly Subject[]>[]): readonl
     const facts = value.flatMap(({ withoutWaves = [] }) => withoutWaves).map((text) => `  ${printable(text)}`);
     return { of, value: facts.length === 0 ? [] : ["At once, without waves", ...facts] };
   });
-  return [...byTitle(parts).flatMap((some) => summaryLines(some[0].value.title, some)), ...foldTextsOf(atOnce)];
+  const causes = parts.map(({ of, value }) => ({ of, value: value.flatMap((each) => each.causes ?? []) }));
+  return [
+    ...foldTextsOf(causes),
+    ...byTitle(parts).flatMap((some) => summaryLines(some[0].value.title, some)),
+    ...foldTextsOf(atOnce),
+  ];
 }
 
 export function detailsOf(parts: readonly Part<readonly Subject[]>[], style: Style): readonly Line[] {

@@ -66,7 +66,7 @@ function isRisk({ topic }: { readonly topic?: string | undefined }): boolean {
   return topic === "Data" || topic === "Interruptions";
 }
 
-function warningsOf({ instances, after }: Subject, now: Date): readonly string[] {
+function warningsOf({ causes = [], instances, after }: Subject, now: Date): readonly string[] {
   const ofInstances = instances.flatMap(({ instance, warnings = [], consequences = [], failure }) =>
     [
       ...warnings,
@@ -74,5 +74,5 @@ function warningsOf({ instances, after }: Subject, now: Date): readonly string[]
       ...(failure?.isNew ? [`it would stall with ${failure.reason}`] : []),
     ].map((text) => `${instance}: ${text}`),
   );
-  return [...ofInstances, ...after({ now }).flatMap(warningsIn)];
+  return [...causes.flatMap(warningsIn), ...ofInstances, ...after({ now }).flatMap(warningsIn)];
 }

@@ -24,6 +24,7 @@ import { andMore } from "@slipway/objects/internal";
 import type { Destination, OutputFormat } from "../flags/set-flags.ts";
 import { paint } from "../output/inert.ts";
 import { formatAge } from "./age.ts";
+import { chooseDifferences } from "./choose-differences.ts";
 import { describeAdoption, describeRelease } from "./format-adoption.ts";
 import { describeHooks, hooksToJson } from "./format-hooks.ts";
 import { formatLines } from "./format-lines.ts";
@@ -51,8 +52,6 @@ export interface FormatPlanOptions {
   readonly destination: Destination;
 }
 
-/** How many differences a plan shows per object. `slipway diff` shows them all. */
-const SHOWN = 3;
 /** Names are padded to the longest one, up to this width. */
 const MAX_WIDTH = 48;
 
@@ -203,7 +202,7 @@ function describeChange(change: Change, options: RowStyle): Row | undefined {
 }
 
 function describeDifferences(differences: readonly Difference[], { isComplete = false }: RowStyle): string[] {
-  const shown = isComplete ? differences : differences.slice(0, SHOWN);
+  const shown = isComplete ? differences : chooseDifferences(differences);
   const left = differences.length - shown.length;
   return [
     ...shown.flatMap((difference) => formatLines(difference, isComplete) ?? formatDifference(difference)),

@@ -10,6 +10,8 @@ import { faultOf } from "../instances/cluster/faults.ts";
 import type { InstancePreview } from "../rollouts/preview.ts";
 import { previewInstance } from "../rollouts/preview-instance.ts";
 import { asEdited, describeUnknown, mayChangeRender, withChildren } from "../rollouts/preview-nested.ts";
+import { previewsForReader } from "./preview-for-reader.ts";
+import { planningClient } from "./preview-lookups.ts";
 import { PublishedKinds } from "./published-kinds.ts";
 
 /** The edited instances of one kind. */
@@ -34,7 +36,7 @@ export async function previewEdits(
   const onEstimate = (): void => {
     isEstimated = true;
   };
-  const client = estimatingDryRuns(cluster, (error) => faultOf(error) === "authorization", onEstimate);
+  const client = planningClient(estimatingDryRuns(cluster, (error) => faultOf(error) === "authorization", onEstimate));
   await using published = new PublishedKinds({ client, kinds: await client.kinds({ signal }), renderer, signal });
   const edits: EditPreview[] = [];
   for (const some of groupBy(updates, ({ target: { ref } }) => `${ref.group}/${ref.kind}`).values()) {
@@ -48,7 +50,8 @@ export async function previewEdits(
       continue;
     isEstimated = false;
     const access = { client, published, signal, manager: fieldManagerOf(plan.set), reader: readingOnce(client) };
-    const instances = (await mapBounded(some, 8, (change) => previewEdit(change, access))).flat();
+    const previews = (await mapBounded(some, 8, (change) => previewEdit(change, access))).flat();
+    const instances = await previewsForReader(previews, { ...access, renderer });
     if (instances.length > 0) edits.push({ kind: some[0].target.ref.kind, instances, isEstimated });
   }
   return edits;

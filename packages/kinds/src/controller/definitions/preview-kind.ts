@@ -155,9 +155,9 @@ export async function previewKind(
     );
   return {
     ...preview,
+    ...(ignoredValues.length > 0 && { ignoredValues }),
     moving,
     ...(failsAfterUnfinished && { failsAfterUnfinished }),
-    ...(ignoredValues.length > 0 && { ignoredValues }),
   };
 }
 

@@ -17,6 +17,8 @@ import { describeSchemaChanges } from "../../schema/describe-changes.ts";
 import type { InstancePreview } from "../rollouts/preview.ts";
 import { previewReturn } from "../rollouts/preview-return.ts";
 import { readRevision } from "../rollouts/revisions.ts";
+import { previewsForReader } from "./preview-for-reader.ts";
+import { planningClient } from "./preview-lookups.ts";
 import { PublishedKinds } from "./published-kinds.ts";
 
 /** Gets each part of the plan as soon as it is known, so that a caller who cannot wait has those. */
@@ -38,7 +40,7 @@ export async function previewUndo(
   access: Access,
   listener: UndoListener,
 ): Promise<void> {
-  const { client, signal } = access;
+  const [client, { signal }] = [planningClient(access.client), access];
   const members = await readMembers(linked, client, signal);
   const after = new Map(undone.map((each) => [nameOf(each), asUndone(each, members)]));
   for (const definition of after.values())
@@ -66,7 +68,8 @@ export async function previewUndo(
     const stays = !tree.some(isDown) && previews.some(stalls);
     const [root] = tree;
     if (stays) listener.onLasting(root.kind.definition.spec.kind, stalledTree, root.instance.key);
-    for (const { kind, ...preview } of stays ? previews.filter(stalls) : previews) {
+    const shown = await previewsForReader(stays ? previews.filter(stalls) : previews, { ...access, client, reader });
+    for (const { kind, ...preview } of shown) {
       listener.onInstance(kind, preview);
       if (preview.failure && !stalls(preview)) listener.onLasting(kind, keptData, preview.instance);
       for (const text of findLostDefaults(preview)) listener.onLasting(kind, text, preview.instance);

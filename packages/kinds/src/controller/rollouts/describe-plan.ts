@@ -95,6 +95,17 @@ function describeCost(cost: Cost): PlannedConsequence {
   return { topic, reason, text: sentence, ...(verdict === "refused" && { isRefused: true }) };
 }
 
+/** The names that have a secret in them, each with its masked form. */
+export function maskNames(
+  objects: readonly { readonly ref: ObjectRef }[],
+  secrets: SecretValues,
+): readonly (readonly [string, string])[] {
+  return objects.flatMap(({ ref: { kind, name } }) => {
+    const shown = secrets.mask(`${kind}/${name}`).replace(/^[^/]*\//, "");
+    return shown === name ? [] : [[name, shown] as const];
+  });
+}
+
 /** A renamed key gets a new password, which the masked change of a Secret would not show. */
 function newValues({ parent, rendered }: PassContext): readonly ChildChange[] {
   const differences = Object.keys(rendered.generated)

@@ -22,12 +22,17 @@ export function withNameClashes(previews: readonly PreviewAttempt[]): readonly I
   });
   const byInstance = groupBy(facts, ({ instance }) => instance);
   return previews.map(({ newHooks: _, ...preview }) => {
-    const { instance } = preview;
+    const { instance, maskedNames } = preview;
     const clashes = byInstance.get(instance)?.map(({ fact }) => fact);
     if (clashes === undefined) return preview;
     const message =
       `${listSome(clashes, "; ", 3)}, and only one can own it. ` +
       "Put the instance's name into the object's name, and for a cluster-scoped object also the namespace. Most charts take fullnameOverride for that.";
-    return { instance, failure: { reason: "NotOwned", message, isNew: true }, changes: [] };
+    return {
+      instance,
+      failure: { reason: "NotOwned", message, isNew: true },
+      changes: [],
+      ...(maskedNames && { maskedNames }),
+    };
   });
 }

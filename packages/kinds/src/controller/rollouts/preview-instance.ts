@@ -1,4 +1,4 @@
-import { noteStalePods } from "@slipway/deploy/engine";
+import { noteStalePods, sumRequests } from "@slipway/deploy/engine";
 import { noteEffects } from "@slipway/deploy/internal";
 import { conditionOf, type KubernetesObject } from "@slipway/objects";
 import { formatKey } from "../../definition/names.ts";
@@ -22,9 +22,11 @@ import {
   describeCosts,
   describeOffers,
   describeUnrun,
+  maskNames,
   type PlannedConsequence,
 } from "./describe-plan.ts";
 import { findEffects } from "./find-effects.ts";
+import { findRequests } from "./find-requests.ts";
 import { findNewHookNames } from "./new-hook-names.ts";
 import type { Failure, InstancePreview, PreviewAttempt, PreviewOccasion } from "./preview.ts";
 import { previewNested } from "./preview-nested.ts";
@@ -36,9 +38,10 @@ export async function previewInstance(
   kind: RunningKind,
   occasion: PreviewOccasion,
 ): Promise<PreviewAttempt> {
-  const { above, stored } = occasion;
+  const { above, stored, onRead } = occasion;
   const request: RenderRequest = {
     ...requestFor(instance, revision, kind),
+    onRead,
     ...(above && { secrets: above.secrets, onRead: (ref, selector) => above.noteRead(ref, selector !== undefined) }),
     // What the running controller has read is not known here. An edit costs the most if it is the only change.
     ...(stored && { applied: { reconciled: undefined, reads: [], unlisted: undefined } }),
@@ -89,7 +92,9 @@ async function preview(
   const below = new Above(plan, { asker, secrets, knowsSecrets }, above);
   const nested = await previewNested(plan, context, { findNested, above: below, preview: previewInstance });
   if (nested.failure) return { ...nested.failure, consequences: [...consequences, ...nested.consequences] };
-  const isRisk = ({ topic }: PlannedConsequence): boolean => topic === "Data" || topic === "Interruptions";
+  // The rows of a plan show each image themselves.
+  const isRisk = ({ topic, reason }: PlannedConsequence): boolean =>
+    (topic === "Data" || topic === "Interruptions") && reason !== "ImageChanged";
   const absent = await checkClasses(plan, context, above);
   const risks = [...describeCosts(plan.costs, [], secrets), ...absent].filter(isRisk).map(({ text }) => text);
   const warnings = [
@@ -100,9 +105,14 @@ async function preview(
   const isRevision = above !== undefined || stored === undefined;
   const unrun = isRevision ? [...describeUnrun(plan, hooks, context), ...nested.unrun] : [];
   const { isReady } = rolloutInstanceOf(parent.object);
+  const changes = [...own, ...nested.changes];
+  const requests = sumRequests([...(await findRequests(plan, context)), ...nested.requests]);
+  const maskedNames = maskNames([...changes.filter(({ action }) => action !== "generate"), ...allHooks], secrets);
   return {
     instance,
-    changes: [...own, ...nested.changes],
+    changes,
+    ...(requests.length > 0 && { requests }),
+    ...(maskedNames.length > 0 && { maskedNames }),
     ...(unrun.length > 0 && { unrun }),
     ...(isRevision && { effects: findEffects(plan, hooks, nested.onEach, context) }),
     ...(actions.length > 0 && { actions }),

@@ -1,7 +1,7 @@
 /** Previews the nested instances whose specs a plan writes, each with the revision that it will run by then. */
 
 import type { Change } from "@slipway/deploy";
-import { shortName } from "@slipway/deploy/engine";
+import { type RequestChange, shortName } from "@slipway/deploy/engine";
 import { builtInScope, type KubernetesObject, textAt } from "@slipway/objects";
 import { isInstance } from "@slipway/objects/facts";
 import type { Revision } from "../../definition/revision.ts";
@@ -26,6 +26,7 @@ interface NestedEffects {
   readonly hooks: HookPreview[];
   readonly warnings: string[];
   readonly unrun: string[];
+  readonly requests: RequestChange[];
   readonly onEach: Effects[];
   /** That of the first nested instance which is sure to stall. */
   failure?: Failure | undefined;
@@ -51,12 +52,20 @@ export async function previewNested(
   options: NestedOptions,
 ): Promise<NestedEffects> {
   const { findNested, above } = options;
-  const effects: NestedEffects = { changes: [], consequences: [], hooks: [], warnings: [], unrun: [], onEach: [] };
+  const effects: NestedEffects = {
+    changes: [],
+    consequences: [],
+    hooks: [],
+    warnings: [],
+    unrun: [],
+    requests: [],
+    onEach: [],
+  };
   if (findNested === undefined || above.depth > maxDepth) return effects;
   const changes = new Map(plan.changes.filter(mayChangeRender).map((change) => [change.target.key, change]));
   for (const change of plan.targets.flatMap(({ key }) => changes.get(key) ?? [])) {
     const { ref, key } = change.target;
-    const [name, live] = [shortName(ref), plan.live.get(key)];
+    const [name, live] = [context.secrets.mask(shortName(ref)), plan.live.get(key)];
     const found = await previewOne(change, live, context, { ...options, findNested }).catch((error: unknown) => {
       if (context.signal.aborted || faultOf(error) === "outage") throw error;
       return live === undefined || !isInstance(live)
@@ -144,6 +153,7 @@ function add(effects: NestedEffects, name: string, found: Found): void {
   const { changes, consequences = [], hooks = [], warnings = [], failure, waits, fault, isCertain } = found;
   const named = (text: string): string => `${name}: ${text}`;
   effects.changes.push(...changes.map((change) => ({ ...change, parent: change.parent ?? name })));
+  effects.requests.push(...(found.requests ?? []));
   effects.hooks.push(...hooks);
   effects.unrun.push(...(found.unrun ?? []).map(named));
   if (found.effects !== undefined) effects.onEach.push(found.effects);

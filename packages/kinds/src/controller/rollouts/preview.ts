@@ -1,12 +1,13 @@
 /** What a preview of one instance needs, and what it finds. */
 
-import type { Reader } from "@slipway/deploy/engine";
+import type { Reader, RequestChange } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectRef } from "@slipway/objects";
 import type { Revision } from "../../definition/revision.ts";
 import type { Effects } from "../../scheduler/kind.ts";
 import type { RunningKind } from "../instances/cache/running-kind.ts";
 import type { Fault } from "../instances/cluster/faults.ts";
 import type { HookPreview } from "../instances/hooks/plan-hooks.ts";
+import type { RenderRequest } from "../instances/render/render-request.ts";
 import type { Above } from "./changes-above.ts";
 import type { ChildChange, PlannedConsequence } from "./describe-plan.ts";
 import type { AddRunningSecrets } from "./running-secrets.ts";
@@ -27,6 +28,12 @@ export interface InstancePreview {
   readonly consequences?: readonly PlannedConsequence[] | undefined;
   /** The texts of the consequences for data. @default none */
   readonly data?: readonly string[] | undefined;
+  /** The workloads that it would gain, as `previewsForReader` names them. @default none */
+  readonly newWorkloads?: readonly string[] | undefined;
+  /** How much more CPU, memory and storage it would request. @default the same as today */
+  readonly requests?: readonly RequestChange[] | undefined;
+  /** Each name of an object that has a secret in it, and what `previewsForReader` shows in its place. @default none */
+  readonly maskedNames?: readonly (readonly [string, string])[] | undefined;
   /** The hooks that would run, in their order. @default none */
   readonly hooks?: readonly HookPreview[] | undefined;
   /** A sentence for each action that it would gain or lose. @default none */
@@ -75,6 +82,8 @@ export interface PreviewOccasion {
   readonly stored?: KubernetesObject | undefined;
   /** @default it is the outermost instance of the preview */
   readonly above?: Above | undefined;
+  /** Hears what the outermost render looks up. */
+  readonly onRead?: RenderRequest["onRead"];
 }
 
 /** A kind whose instances can be previewed one by one. */

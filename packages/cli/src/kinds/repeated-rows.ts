@@ -1,0 +1,37 @@
+/** Instances that differ in a little are listed apart. A later group refers to an earlier one for what they share. */
+import type { Row } from "../plan/format-plan.ts";
+
+export interface ListedRows {
+  /** The first of the group, as `namespace/name`. */
+  readonly instance: string;
+  readonly rows: readonly Row[];
+}
+
+/** Fewer lines are easier to read again than to look up. */
+const minSaved = 6;
+
+export function countLines(rows: readonly Row[]): number {
+  return rows.reduce((sum, { facts }) => sum + Math.max(facts.length, 1), 0);
+}
+
+export function withoutRepeats(own: ListedRows, earlier: readonly ListedRows[]): readonly Row[] {
+  for (const other of earlier) {
+    const known = new Set(other.rows.map((row) => generalForm(row, other, own)));
+    const same = own.rows.filter((row) => known.has(generalForm(row, own, other)));
+    if (countLines(same) < minSaved) continue;
+    const rest = own.rows.filter((row) => !same.includes(row));
+    const isAll = same.length === other.rows.length;
+    const facts = [isAll ? "all of its changes" : same.map(({ name }) => name).join(", ")];
+    return [{ sign: "~", name: `as for ${other.instance}`, facts }, ...rest];
+  }
+  return own.rows;
+}
+
+/** A chart leaves its own name out after a release's that has it, so `shop-redis` is the counterpart of `my-redis`. */
+function generalForm({ sign, name, facts }: Row, own: ListedRows, other: ListedRows): string {
+  const names = [own, other].map(({ instance }) => instance.replace(/.*\//, ""));
+  const pattern = new RegExp(`(?:<name>|\\b${names[0]?.replace(/[^\w-]/g, "\\$&")}\\b)(?:-([a-z]+))?`, "g");
+  return [sign, name, ...facts]
+    .join("\n")
+    .replace(pattern, (_, word = "") => (names.some((each) => each.includes(word)) ? "<name>" : `<name>-${word}`));
+}
