@@ -6,6 +6,7 @@ export { classesOf, noteAbsentClasses } from "./consequences/absent-classes.ts";
 export type { Comparison, Consequence } from "./consequences/consequence.ts";
 export { findConsequences, type ListIn, readClaims } from "./consequences/find-consequences.ts";
 export { findUnmounted, type Mount, mountsOf, podSpecOf } from "./consequences/mounts.ts";
+export { findRequestChanges, type RequestChange, sumRequests } from "./consequences/requests.ts";
 export { describeConsequence, describeReplacement, listClaims, shortName, type Topic } from "./consequences/wording.ts";
 export { sha256 } from "./inventory/digest.ts";
 export { entryOf, jobSpecOf } from "./inventory/entry.ts";
@@ -17,7 +18,7 @@ export { growClaims } from "./live/grow-claims.ts";
 export { mapBounded, workAlong } from "./live/timing.ts";
 export { explain, judge } from "./live/verdict.ts";
 export { notesOn } from "./model/change.ts";
-export { defaultPolicy, GIVE_UP } from "./model/conflicts.ts";
+export { defaultPolicy, fieldsGivenUp, GIVE_UP } from "./model/conflicts.ts";
 export { dependentsFirst, hasDeleteHooks, hooksFinalizer } from "./model/hook.ts";
 export { keepLiveValues } from "./model/kept-values.ts";
 export { fieldManagerOf } from "./model/set.ts";
@@ -28,6 +29,7 @@ export { describeUngrown, isResized, keepUnchangeableSize } from "./model/volume
 export {
   CONFIG_CHECKSUM,
   checksum,
+  findMarkProblem,
   hasMark,
   isReplaceable,
   mayKeepOldValues,
