@@ -63,7 +63,7 @@ describe.skipIf(helm === undefined)("a chart in a kind (needs helm)", { timeout:
   });
 
   const job = (name: string, image: string) => `apiVersion: batch/v1\nkind: Job\nmetadata: { name: "${name}" }
-spec: { template: { spec: { containers: [{ name: main, image: "${image}" }] } } }\n`;
+spec: { template: { spec: { restartPolicy: Never, containers: [{ name: main, image: "${image}" }] } } }\n`;
 
   test.for([
     [job("migrate", "a:{{ .Values.tag }}"), [/an edit of spec\.tag would stall the instance, because Job\/migrate/]],

@@ -108,6 +108,7 @@ test.for([
   ['z.object({ o: z.object({ a: z.string() }).meta(rule("self == oldSelf")) })', "job(pod(spec.o.a))"],
   ['z.object({ a: z.string() }).meta(rule("self.a == oldSelf.a"))', "job(pod(spec.a))"],
   [text, 'if (!spec.a.includes(":")) throw new Error("the image needs a tag")'],
+  [text, 'job(pod(observed(add("v1 ConfigMap", {}))?.data.image ?? ""))'],
   [text, 'lookup("configmaps", "settings").data.length'],
   ["z.object({ a: z.string().regex(/^x{3}-y$/) })", "spec.a.match(/-(y)/)[1].length"],
 ])("%s with %s gets none", async ([spec = "", body = ""]) => {

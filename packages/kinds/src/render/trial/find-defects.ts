@@ -115,7 +115,8 @@ function judge(
     return sources.every(({ node }) => node.type !== undefined) ? certain : undefined;
   if (sources.some(isMadeUp)) return undefined;
   const isScalar = value !== undefined && typeof value !== "object";
-  if (order.hasRead && (!isScalar || !value || String(value).includes("undefined"))) return undefined;
+  const isBlank = isScalar && (!value || String(value).includes("undefined"));
+  if ((order.hasRead && !isScalar) || (isBlank && (order.hasRead || order.hasObserved))) return undefined;
   if (severity === "warning" && order.isPartial) return undefined;
   const isOffered = typeof value === "string" && sources.length > 0; // as a default, or in an enum
   if (severity === "error" && (isOffered || !places.some(isMadeUp))) return certain;

@@ -112,6 +112,8 @@ function* idlePaths(trials: Trials): Generator<string> {
   for (const [id, [{ child, path }]] of groupBy(trials.orders.flatMap(pathsOf), ({ id }) => id)) {
     if (!path.startsWith(".")) continue; // that is a defect
     let why = whyNoField(path, trials.checker?.schemaOf(child));
+    if (child.kind === "Secret" && path.startsWith(".stringData"))
+      why = `a Secret stores its values in .data. Write ${path.replace("stringData", "data")}.`;
     for (const { index, 1: name = "" } of path.matchAll(/\[name="([^"]*)"\]/g)) {
       const list = path.slice(0, index);
       const namesOf = (order: Order): readonly string[] =>
