@@ -54,6 +54,18 @@ export function withoutSubcharts(files: ChartFiles, folders: readonly string[]):
   return new Map([...files].filter(([path]) => !isLeftOut(path)));
 }
 
+/** Each subchart may bring the same library, and of equal definitions helm uses the outermost. */
+export function withoutRepeatedLibraries(files: ChartFiles): ChartFiles {
+  const partials = [...files].filter(([path]) => /\/charts\/.*\/templates\/(?:.*\/)?_[^/]*\.tpl$/.test(path));
+  const kept = new Map(files);
+  for (const [path, content] of partials) {
+    const isOuterCopy = ([other, text]: [string, Buffer]): boolean =>
+      text.equals(content) && other.split("/").length < path.split("/").length;
+    if (content.includes("define ") && partials.some(isOuterCopy)) kept.delete(path);
+  }
+  return kept;
+}
+
 /** One entry of a parent's `dependencies`. */
 interface Use {
   /** The alias or the name. */

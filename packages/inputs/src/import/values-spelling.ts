@@ -16,27 +16,38 @@ export function spellingsOf(
   let locate: ReturnType<typeof createFieldLocator> | undefined;
   const lines = text.split(/\r?\n/);
   const parameters = new Map(lines.flatMap(parameterIn));
+  const comments = commentsByPath(lines);
   return (field) => {
     const steps = field.split(".");
-    const key = `${steps.at(-1)}:`;
-    // Finding a key is slow, so it waits until a member needs it.
-    const places = (): Record<"comment" | "value", string>[] =>
-      documents.flatMap((document) => {
-        if (valueAt(document.value, ...steps) === undefined) return [];
+    const document = documents.findLast(({ value }) => valueAt(value, ...steps) !== undefined);
+    return {
+      description: parameters.get(field) || (document && comments.get(field)) || "",
+      // This takes the full parser, which is slow.
+      get isDecimal() {
+        if (document === undefined) return false;
         locate ??= createFieldLocator(text);
         const { line, column } = locate({ line: document.line, field });
-        const rest = lines[line - 1]?.slice(column - 1) ?? "";
-        return rest.startsWith(key)
-          ? { comment: commentAbove(lines, line, column), value: rest.slice(key.length) }
-          : [];
-      });
-    return {
-      description: parameters.get(field) || (places().findLast(({ comment }) => comment !== "")?.comment ?? ""),
-      get isDecimal() {
-        return /^\s+[-+]?\d+\.\d/.test(places().at(-1)?.value ?? "");
+        const [key, rest] = [`${steps.at(-1)}:`, lines[line - 1]?.slice(column - 1) ?? ""];
+        return rest.startsWith(key) && /^\s+[-+]?\d+\.\d/.test(rest.slice(key.length));
       },
     };
   };
+}
+
+/** A key that has a comment above it begins its line, so indentation tells its path. */
+function commentsByPath(lines: readonly string[]): Map<string, string> {
+  const comments = new Map<string, string>();
+  let open: { readonly indent: string; readonly key: string }[] = [];
+  for (const [index, line] of lines.entries()) {
+    const [, indent = "", key] = /^( *)["']?([^\s#].*?)["']?:(?:\s|$)/.exec(line) ?? [];
+    if (key === undefined) continue;
+    open = [...open.filter((each) => each.indent.length < indent.length), { indent, key }];
+    let first = index;
+    while (lines[first - 1]?.startsWith(`${indent}#`)) first -= 1;
+    const comment = proseOf(lines.slice(first, index));
+    if (comment !== "") comments.set(open.map((each) => each.key).join("."), comment);
+  }
+  return comments;
 }
 
 /** Reads `@param path [modifiers] text`, `@param path {type} text` and `@param {type} [path] - text`. */
@@ -47,13 +58,10 @@ function parameterIn(line: string): (readonly [path: string, description: string
   return [[name.replace(/^\[|\]$|=.*/g, ""), description.trim()]];
 }
 
-/** The lines directly above a key, at its own indentation, without the tags of documentation generators. */
-function commentAbove(lines: readonly string[], line: number, column: number): string {
-  const start = `${" ".repeat(column - 1)}#`;
-  const before = lines.slice(0, line - 1);
+/** The text of a comment, without the tags of documentation generators. */
+function proseOf(comment: readonly string[]): string {
   return (
-    before
-      .slice(before.findLastIndex((each) => !each.startsWith(start)) + 1)
+    comment
       .map((each) => each.replace(/^\s*#+\s*(?:-- )?/, "").trim())
       .join("\n")
       .replace(/^@schema$.*?^@schema$/gms, "")

@@ -3,13 +3,25 @@
  * changes a value in place, includes the templates in question, and puts the value back.
  */
 import { parseHelmOutput } from "@slipway/core/internal";
-import type { ChartFiles } from "@slipway/kinds/helm";
+import type { ChartFiles, ChartOutput } from "@slipway/kinds/helm";
 import { isJsonObject, type JsonObject, type KubernetesObject, memberAt, objectAt, textAt } from "@slipway/objects";
 import { mergeValues } from "@slipway/objects/internal";
+import type { Trial } from "../chart-trial.ts";
+import type { ChartValues } from "../chart-values.ts";
 import { subchartsOf } from "../subcharts.ts";
-import type { Change } from "./outline.ts";
-import type { Prober, Setting } from "./prober.ts";
-import { withValue } from "./value-paths.ts";
+import type { Baseline, Change } from "./outline.ts";
+import { type Setting, withValue } from "./value-paths.ts";
+
+/** A chart with its plain trial render. */
+interface Subject {
+  readonly chart: ChartValues;
+  readonly given: JsonObject;
+  readonly output: ChartOutput;
+  readonly baseline: Baseline;
+  readonly trial: Trial;
+  valuesWith(settings: readonly Setting[]): JsonObject;
+  filesFor(values: JsonObject, isChecked: boolean): ChartFiles;
+}
 
 const driver = `{{- $batch := .Values.slipwayBatch }}{{ $_ := unset .Values "slipwayBatch" }}
 apiVersion: slipway/v1
@@ -31,9 +43,9 @@ outputs:
 const withDriver = new WeakMap<ChartFiles, ChartFiles>();
 
 /** Helm hands out global values and chooses the subcharts before any template runs. */
-export function fitsBatch(prober: Prober, setting: Setting): boolean {
-  const [before, after] = [prober.given, prober.valuesWith([setting])].map((values) =>
-    JSON.stringify(subchartsOf(prober.chart, values)),
+export function fitsBatch(subject: Subject, setting: Setting): boolean {
+  const [before, after] = [subject.given, subject.valuesWith([setting])].map((values) =>
+    JSON.stringify(subchartsOf(subject.chart, values)),
   );
   return before === after && setting.leaf.steps.every((step) => typeof step === "string" && step !== "global");
 }
@@ -44,20 +56,20 @@ export function fitsBatch(prober: Prober, setting: Setting): boolean {
  * @param names the templates whose output may change
  */
 export async function tryInBatch(
-  prober: Prober,
+  subject: Subject,
   settings: readonly Setting[],
   names: readonly string[],
 ): Promise<Change[][] | undefined> {
-  const plain = prober.filesFor(prober.given, false);
+  const plain = subject.filesFor(subject.given, false);
   const files =
     withDriver.get(plain) ??
-    new Map(plain).set(`${prober.chart.folder}templates/slipway-batch.yaml`, Buffer.from(driver));
+    new Map(plain).set(`${subject.chart.folder}templates/slipway-batch.yaml`, Buffer.from(driver));
   withDriver.set(plain, files);
   const templates = names.map((name) => {
     const [folder = ""] = name.split("/templates/");
     return { Name: name, BasePath: `${folder}/templates`, subcharts: folder.split("/charts/").slice(1) };
   });
-  const values = mergeValues(prober.chart.defaults, prober.given);
+  const values = mergeValues(subject.chart.defaults, subject.given);
   const edits = [
     ...settings.map((setting) => ({
       ...editFor(setting, values),
@@ -68,8 +80,8 @@ export async function tryInBatch(
     // The last turn changes nothing, and so shows whether a template has left traces in the values.
     { parents: [], key: "", templates: names },
   ];
-  const result = await prober.trial(files, {
-    values: { ...prober.given, slipwayBatch: { edits, templates } },
+  const result = await subject.trial(files, {
+    values: { ...subject.given, slipwayBatch: { edits, templates } },
     isOnce: true,
   });
   if (typeof result === "string") return undefined;
@@ -87,8 +99,8 @@ export async function tryInBatch(
       changed.map((name) => Buffer.from(textAt(outputs, `${turn} ${name}`), "base64")).join("\n---\n"),
     );
     if (objects === undefined) return undefined;
-    const others = prober.output.objects.filter((_, at) => !changed.includes(prober.output.templates?.[at] ?? ""));
-    changes.push(changed.length === 0 ? [] : prober.baseline.changesIn([...others, ...objects]));
+    const others = subject.output.objects.filter((_, at) => !changed.includes(subject.output.templates?.[at] ?? ""));
+    changes.push(changed.length === 0 ? [] : subject.baseline.changesIn([...others, ...objects]));
   }
   return changes.pop()?.every(({ isRandom }) => isRandom) ? changes : undefined;
 }

@@ -4,8 +4,8 @@ import { confidentialParts } from "@slipway/objects/secrets";
 import type { ChartValues } from "../chart-values.ts";
 import { deadReferences, losesParts } from "./harm.ts";
 import { decoded, type Entry } from "./outline.ts";
-import { MARK, type Prober, type Setting } from "./prober.ts";
-import { type Leaf, wordsOf } from "./value-paths.ts";
+import { MARK, type Prober } from "./prober.ts";
+import { type Leaf, type Setting, wordsOf } from "./value-paths.ts";
 
 /** Only the end of a name counts, so that `passwordLength` and `tokenPath` are settings. */
 export function namesCredential(name: string): boolean {
@@ -79,11 +79,15 @@ function descriptionOf(chart: ChartValues, keys: readonly string[]): string {
   return chart.describe(keys.join(".")) || (inner ? descriptionOf(inner, keys.slice(1)) : "");
 }
 
+export function withRandomText(leaves: readonly Leaf[]): Setting[] {
+  return leaves.map((leaf, index) => ({ leaf, content: `Zq${index}`.padEnd(32, "x7K") }));
+}
+
 /** The values for which the chart, with its schemas and checks, takes a text like that of `secret()`. */
-export async function takingRandomText(prober: Prober, leaves: readonly Leaf[]): Promise<Leaf[]> {
+export async function takingRandomText(prober: Prober, leaves: readonly Leaf[], isOnce = true): Promise<Leaf[]> {
   if (leaves.length === 0) return [];
-  const settings = leaves.map((leaf, index) => ({ leaf, content: `Zq${index}`.padEnd(32, "x7K") })) satisfies Setting[];
-  const result = await prober.render(settings, { isChecked: true });
+  const settings = withRandomText(leaves);
+  const result = await prober.render(settings, { isChecked: true, isOnce });
   if (typeof result === "object") {
     const [before, after] = [prober.baseline.outline, prober.baseline.outlineOf(result.objects)];
     // A value that goes into a Secret's data as it is has to be base64.

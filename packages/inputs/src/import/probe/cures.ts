@@ -1,8 +1,8 @@
 /** The candidates for a cure of random output or of fixed names. */
 import { formatJson } from "@slipway/objects";
 import type { Change } from "./outline.ts";
-import type { Prober, Setting } from "./prober.ts";
-import { isUnset, type Leaf, likeness } from "./value-paths.ts";
+import type { Prober } from "./prober.ts";
+import { isUnset, type Leaf, likeness, type Setting } from "./value-paths.ts";
 
 /** How many values are tried one by one, after the marks have shown no cure. */
 const maxGuesses = 12;

@@ -4,8 +4,8 @@ import { trialRelease } from "../chart-trial.ts";
 import { describeSetting, guessesFor, reaching } from "./cures.ts";
 import { deadReferences, losesParts, mentionOf, nameIn, strayAddresses } from "./harm.ts";
 import { type Change, type Outline, placeOf } from "./outline.ts";
-import type { Prober, Setting } from "./prober.ts";
-import { type Leaf, scalarsOf } from "./value-paths.ts";
+import type { Prober } from "./prober.ts";
+import { type Leaf, type Setting, scalarsOf } from "./value-paths.ts";
 
 /** A value that holds the name of an object, with the new name in it. */
 type Follower = Setting & { readonly targets: readonly string[] };

@@ -1,9 +1,9 @@
 /** Finds the values that changed the output of a chart's earlier version, and change nothing in the next. */
 import { isJsonArray, isJsonObject, type JsonValue, jsonEquals, memberAt } from "@slipway/objects";
 import type { ChartValues } from "../chart-values.ts";
-import type { Effect, Prober, Setting } from "./prober.ts";
+import type { Effect, Prober } from "./prober.ts";
 import { findSuccessors } from "./successors.ts";
-import { type Leaf, leavesOf } from "./value-paths.ts";
+import { type Leaf, leavesOf, type Setting } from "./value-paths.ts";
 
 export interface GoneValue {
   readonly path: string;

@@ -6,17 +6,10 @@ import { type ChartFiles, type ChartOutput, pathInChart } from "@slipway/kinds/h
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue, memberAt } from "@slipway/objects";
 import type { Trial } from "../chart-trial.ts";
 import type { ChartValues } from "../chart-values.ts";
-import { subchartsOf, unusedFolders, withoutSubcharts } from "../subcharts.ts";
+import { subchartsOf, unusedFolders, withoutRepeatedLibraries, withoutSubcharts } from "../subcharts.ts";
 import { fitsBatch, tryInBatch } from "./batch.ts";
 import { Baseline, type Change, decoded, type Entry, nameOf } from "./outline.ts";
-import { type Leaf, leavesOf, withValue } from "./value-paths.ts";
-
-/** A value with the content to try. */
-export interface Setting {
-  readonly leaf: Leaf;
-  readonly content: JsonValue;
-  readonly mark?: string | undefined;
-}
+import { type Leaf, leavesOf, type Setting, withValue } from "./value-paths.ts";
 
 /** The changes that a setting makes; if its mark shows, only those lines, with {@link MARK} in its place. */
 export type Effect = readonly Change[] | "fails" | "untried";
@@ -95,7 +88,8 @@ export class Prober {
     const folders = unusedFolders(this.chart, values);
     const key = [isChecked, ...folders].join();
     const files =
-      this.#variants.get(key) ?? withoutSubcharts(isChecked ? this.files : withoutChecks(this.files), folders);
+      this.#variants.get(key) ??
+      withoutRepeatedLibraries(withoutSubcharts(isChecked ? this.files : withoutChecks(this.files), folders));
     this.#variants.set(key, files);
     return files;
   }

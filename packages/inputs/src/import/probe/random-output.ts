@@ -3,12 +3,12 @@ import type { ChartOutput } from "@slipway/kinds/helm";
 import { diffObjects } from "@slipway/objects";
 import { listFirst } from "@slipway/objects/internal";
 import { warningAbout } from "../chart-advice.ts";
-import { asksForForm, isCredential, keyOf, looksEncoded, takingRandomText } from "./credentials.ts";
+import { asksForForm, isCredential, keyOf, looksEncoded, takingRandomText, withRandomText } from "./credentials.ts";
 import { describeSetting, guessesFor, type Reach, reaching } from "./cures.ts";
 import { deadReferences, losesParts, referencesTo } from "./harm.ts";
 import { Baseline, type Entry, entriesOf, isChecksum, type Outline, placeOf } from "./outline.ts";
-import type { Prober, Setting } from "./prober.ts";
-import { isReference, isUnset, type Leaf, likeliest } from "./value-paths.ts";
+import type { Prober } from "./prober.ts";
+import { isReference, isUnset, type Leaf, likeliest, type Setting } from "./value-paths.ts";
 
 const randomCall = /\b(?:rand[A-Z]|gen[A-Z]|uuidv4|now\b|bcrypt|htpasswd)/;
 
@@ -26,21 +26,19 @@ export async function warnOfRandomOutput(prober: Prober): Promise<string[]> {
   if (random.length === 0) return [];
   const plain = attemptOf([], prober.output);
   const fillers = await findFillers(prober, plain.left);
-  const filled = await fill(
-    prober,
-    plain,
-    fillers.map(({ setting }) => setting),
-  );
+  const likely = fillers.flatMap((each) => (isPassword(each, prober) ? each.setting.leaf : []));
+  // With two runs, the same remembered render also shows what the passwords cure.
+  const accepted = await takingRandomText(prober, likely, false);
+  const others = fillers.flatMap(({ setting }) => (accepted.includes(setting.leaf) ? [] : setting));
+  const filled = await fill(prober, await fill(prober, plain, withRandomText(accepted)), others);
   const best = await guess(prober, filled);
   // A Secret of the author's own makes the values needless that filled the chart's.
   const used = fillers.filter(
     ({ setting, places }) =>
-      best.cures.includes(setting) && places.some(({ object, field }) => best.outline.get(object)?.has(field)),
+      best.cures.some(({ leaf }) => leaf === setting.leaf) &&
+      places.some(({ object, field }) => best.outline.get(object)?.has(field)),
   );
-  const passwords = await takingRandomText(
-    prober,
-    used.filter((each) => isPassword(each, prober)).map(({ setting }) => setting.leaf),
-  );
+  const passwords = accepted.filter((leaf) => used.some(({ setting }) => setting.leaf === leaf));
   const formed = used
     .filter(({ setting }) => !passwords.includes(setting.leaf))
     .map((each) => `${each.setting.leaf.path} (${formOf(generatedFor(each, prober))})`);
@@ -82,7 +80,7 @@ function attemptOf(cures: readonly Setting[], output: ChartOutput): Attempt {
   };
 }
 
-/** Returns nothing unless less is random with these settings, and nothing is harmed. */
+/** Returns nothing if the settings do harm, or are a guess that cures nothing. */
 async function improve(
   prober: Prober,
   from: Attempt,
@@ -99,7 +97,8 @@ async function improve(
   const output = await prober.render(cures, { isChecked, isOnce: false });
   if (typeof output === "string" || isHarmed(prober, output)) return undefined;
   const next = attemptOf(cures, output);
-  return next.left.length < from.left.length ? next : undefined;
+  // One file may have several generated texts, of which a filler cures only its own.
+  return next.left.length < from.left.length + (isGuess ? 0 : 1) ? next : undefined;
 }
 
 function isHarmed({ baseline }: Prober, { objects }: ChartOutput): boolean {
@@ -216,7 +215,9 @@ function describeGuess(cure: Setting, before: Outline, after: Outline): string {
         .get(object)
         ?.get(field)
         ?.filter((name) => !after.get(object)?.get(field)?.includes(name)) ?? [];
-    const fields = replaced.flatMap((name) => [...(before.get(`Secret/${name}`)?.keys() ?? [])]);
+    const fields = replaced.flatMap((name) =>
+      [...(before.get(`Secret/${name}`)?.keys() ?? [])].filter((each) => !after.get(`Secret/${name}`)?.has(each)),
+    );
     return fields.flatMap((each) => /^data\.(.*)/.exec(each)?.[1] ?? []);
   });
   const own = ` to the name of a Secret of your own (keys: ${[...new Set(keys)].join(", ")})`;

@@ -130,7 +130,10 @@ function declaredDefaults(prober: Prober, entries: readonly Entry[]): Leaf[] {
     const isIn = (content: string): boolean => spellings.some((each) => content.includes(each));
     if (namesCredential(leaf.path) || holdsCredential(text))
       return isIn(everything) || isIn(inSecrets) || isHashed(leaf);
-    return spellings.some((each) => logins.has(each)) || (text.length > 2 && !isReference(leaf) && isIn(inSecrets));
+    return (
+      spellings.some((each) => logins.has(each)) ||
+      (text.length > 2 && !isHarmless(leaf.path) && !isReference(leaf) && isIn(inSecrets))
+    );
   });
 }
 
@@ -138,7 +141,7 @@ function declaredDefaults(prober: Prober, entries: readonly Entry[]): Leaf[] {
 function constantsAmong(entries: readonly Entry[], prober: Prober): Entry[] {
   return entries.filter((entry) => {
     const logins = loginsIn(entry);
-    const texts = logins.length === 0 && isSecret(entry) ? entry.lines : logins;
+    const texts = logins.length === 0 && isSecret(entry) && !isHarmless(keyOf(entry)) ? entry.lines : logins;
     return (
       entry.lines.length === 1 &&
       texts.some((text) => !isPlainSetting(text) && !isOwnText(text, prober)) &&
@@ -170,10 +173,13 @@ function isSecret({ object, field }: Entry): boolean {
 }
 
 function mayBeCredential({ leaf, text, places }: Default): boolean {
-  const isHarmless = (name: string): boolean => isHarmlessKey(name) || isNameKey(name);
   return (
     !/\n|:\/\//.test(text.trim()) &&
     !isHarmless(leaf.path) &&
     places.some((place) => isSecret(place) && !isHarmless(keyOf(place)))
   );
+}
+
+function isHarmless(name: string): boolean {
+  return isHarmlessKey(name) || isNameKey(name);
 }

@@ -2,8 +2,8 @@
 import { isJsonArray, isJsonObject, jsonEquals, memberAt } from "@slipway/objects";
 import { groupBy } from "@slipway/objects/facts";
 import type { Change, Outline } from "./outline.ts";
-import { MARK, Prober, type Setting } from "./prober.ts";
-import { type Leaf, leafAt, likeliest, likeness } from "./value-paths.ts";
+import { MARK, Prober } from "./prober.ts";
+import { type Leaf, leafAt, likeliest, likeness, type Setting } from "./value-paths.ts";
 
 interface Lost {
   readonly setting: Setting;

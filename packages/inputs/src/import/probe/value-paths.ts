@@ -13,6 +13,13 @@ export interface Leaf {
   readonly value: JsonValue | undefined;
 }
 
+/** A value with the content to try. */
+export interface Setting {
+  readonly leaf: Leaf;
+  readonly content: JsonValue;
+  readonly mark?: string | undefined;
+}
+
 /** The values that are declared, given or named by a template. A list counts as one value. */
 export function leavesOf(chart: ChartValues, given: JsonObject): Leaf[] {
   const values = mergeValues(chart.defaults, given);
@@ -61,12 +68,22 @@ export function withValue(
 
 /** From 0 to 1: how many words two names share. It only orders what is tried, or chooses among equals. */
 export function likeness(a: string, b: string): number {
-  const [first, second] = [new Set(wordsOf(a)), new Set(wordsOf(b))];
-  return [...first].filter((word) => second.has(word)).length / (new Set([...first, ...second]).size || 1);
+  return overlap(new Set(wordsOf(a)), new Set(wordsOf(b)));
+}
+
+function overlap(first: ReadonlySet<string>, second: ReadonlySet<string>): number {
+  let shared = 0;
+  for (const word of first) if (second.has(word)) shared += 1;
+  return shared / (first.size + second.size - shared || 1);
 }
 
 export function likeliest(leaves: readonly Leaf[], name: string, count = 3): Leaf[] {
-  return [...new Map(leaves.map((leaf) => [leaf.path, { leaf, score: likeness(leaf.path, name) }])).values()]
+  const words = new Set(wordsOf(name));
+  return [
+    ...new Map(
+      leaves.map((leaf) => [leaf.path, { leaf, score: overlap(new Set(wordsOf(leaf.path)), words) }]),
+    ).values(),
+  ]
     .toSorted((a, b) => b.score - a.score)
     .slice(0, count)
     .map(({ leaf }) => leaf);
