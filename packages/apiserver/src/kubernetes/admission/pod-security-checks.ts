@@ -385,7 +385,7 @@ const checks: readonly Check[] = [
 ];
 
 /** The last minor version that added or changed a check. */
-const newestMinor = 35;
+const newestMinor = 37;
 
 export function findViolations(
   { metadata, spec }: KubernetesObject,
