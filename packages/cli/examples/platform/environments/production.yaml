@@ -6,7 +6,7 @@ databaseMemory: 1Gi
 # Some ingress controllers need annotations, such as AWS's for a Service without node ports.
 # ingressAnnotations: { alb.ingress.kubernetes.io/target-type: ip }
 # With a Gateway, each host gets an HTTPRoute instead of an Ingress, and the three settings above have no effect.
-# gateway: { name: public, namespace: gateways, scheme: https }
+# gateway: { name: public, namespace: gateways, sectionName: https, scheme: https }
 # Slipway knows only the hosts of instances. List the others, such as that of the dashboard, so that no tenant can take them.
 # reservedHosts: [dashboard.example.com]
 
@@ -17,6 +17,7 @@ databaseMemory: 1Gi
 # postgresTagSuffix: -trixie
 
 # A dump runs on its server's node. With a PriorityClass above that of other pods, the server and its dumps get room on a full node.
+# Setting it restarts every Database.
 # databasePriorityClassName: databases
 
 # On OpenShift, leave the user ids of the platform's own pods to the cluster.
