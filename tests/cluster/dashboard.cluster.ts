@@ -11,7 +11,7 @@ import { HttpsClient } from "../support/control-plane-process.ts";
 import { startServing } from "../support/dev-run.ts";
 
 // Skipped without Chromium.
-describe.skipIf(chromiumPath === undefined)("slipway dashboard on a real cluster", () => {
+describe.skipIf(chromiumPath === undefined)("slipway dashboard on a real cluster (needs Chromium)", () => {
   const toClose: AsyncDisposable[] = [];
   let site: Site;
   beforeAll(async () => {

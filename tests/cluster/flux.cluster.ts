@@ -52,7 +52,7 @@ async function expectGreeting(data: Readonly<Record<string, string>>): Promise<v
   await cluster.run(["wait", "--for=condition=Ready", "--timeout=60s", "helmrelease/greeting"]);
 }
 
-describe.runIf(hasFlux)("on kube-apiserver", () => {
+describe.runIf(hasFlux)("on kube-apiserver (needs Flux)", () => {
   beforeAll(async () => {
     const real = await startRealCluster({ flux: true });
     cluster = real;
@@ -162,7 +162,7 @@ describe.runIf(hasFlux)("on kube-apiserver", () => {
   });
 });
 
-describe.runIf(hasFlux)("on npm start", () => {
+describe.runIf(hasFlux)("on npm start (needs Flux)", () => {
   beforeAll(async () => {
     const ours = await startDevServer("--releases=external");
     const flux = await attachFlux(ours.kubeconfig);

@@ -11,7 +11,7 @@ import { startIngress, startProvider } from "../dashboard/company.ts";
 import { startReplicas } from "../dashboard/replicas.ts";
 
 // Skipped without Chromium.
-describe.skipIf(chromiumPath === undefined)("impersonation", () => {
+describe.skipIf(chromiumPath === undefined)("impersonation (needs Chromium)", () => {
   const open = useBrowser();
 
   test("a person has the rights of their listed groups, and the account can become nobody else", async () => {

@@ -14,7 +14,7 @@ import { HttpsClient } from "../support/control-plane-process.ts";
 import { type ServingRun, startServing } from "../support/dev-run.ts";
 
 // Skipped without Chromium.
-describe.skipIf(chromiumPath === undefined)("the dashboard with its own login", () => {
+describe.skipIf(chromiumPath === undefined)("the dashboard with its own login (needs Chromium)", () => {
   const users: Record<string, string[]> = {
     developer: ["shop-developers"],
     large: ["shop-developers", ...manyGroups(600)],

@@ -1,7 +1,7 @@
 import { onTestFinished } from "vitest";
 import { runProgram } from "../../testbed/src/index.ts";
 import { startProcess } from "../support/control-plane-process.ts";
-import { linkPackages, makeFolder } from "./kept/project.ts";
+import { linkPackages, makeFolder } from "./project.ts";
 import { commandOf, ensureCheckout, thisCheckout } from "./releases.ts";
 
 /** Starts `slipway dev` of a checkout on the folder `data`, for the length of the current test. */

@@ -13,7 +13,7 @@ const core = "/api/v1/namespaces/bakery";
 const [image, badImage] = ["registry.example.com/shop:1", "registry.example.com/shop:typo"];
 
 // Skipped without Chromium.
-describe.skipIf(chromiumPath === undefined)("a tenant", () => {
+describe.skipIf(chromiumPath === undefined)("a tenant (needs Chromium)", () => {
   const dev = useDev();
   const open = useBrowser();
   const kubeconfigs = { edit: "", view: "" };

@@ -428,7 +428,7 @@ describe("admission", () => {
   });
 });
 
-describe.runIf(hasFlux)("Flux behind an application", () => {
+describe.runIf(hasFlux)("Flux behind an application (needs Flux)", () => {
   const greetings = `/apis/${apiVersion}/namespaces/default/greetings`;
   const greeting = (spec: object) => ({ apiVersion, kind: "Greeting", metadata: { name: "hi" }, spec });
   const chart = (version: string) => ({

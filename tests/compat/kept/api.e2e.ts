@@ -17,7 +17,8 @@ describe.for(releases)("%s", (commit) => {
   test("its exports keep their types", async () => {
     const release = await ensureCheckout(commit);
     const { compared, incomparable, breaks } = compareExports(release, thisCheckout);
-    expect([...breaks].filter(([id]) => !accepted.includes(id))).toEqual([]);
+    const excused = releasesWithKinds.includes(commit) ? [] : accepted;
+    expect([...breaks].filter(([id]) => !excused.includes(id))).toEqual([]);
     expect(incomparable.filter((id) => !judgedByPrograms.includes(id))).toEqual([]);
     expect(compared).toContain("@slipway/core Chart");
     expect(subpathsOf(thisCheckout)).toEqual(expect.arrayContaining(subpathsOf(release)));

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { runProgram } from "../../../testbed/src/index.ts";
 import { HttpsClient } from "../../support/control-plane-process.ts";
+import { linkPackages, makeFolder, writeFiles } from "../project.ts";
 import { commandOf, ensureCheckout, releases, thisCheckout } from "../releases.ts";
 import { startDev } from "../upgrade.ts";
 import {
@@ -18,7 +19,6 @@ import {
   widgets,
 } from "./fill.ts";
 import { keepingBodies, losesBodies } from "./keep-bodies.ts";
-import { linkPackages, makeFolder, writeFiles } from "./project.ts";
 import { durable, expectGone, findLosses, readObjects, readRoutes, send } from "./server.ts";
 
 const slipway = (checkout: string, cwd: string, ...args: string[]) =>

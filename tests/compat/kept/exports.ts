@@ -1,7 +1,7 @@
 /** Compares each export of a release with that of a later checkout. */
 import { createRequire } from "node:module";
+import { compile } from "../project.ts";
 import { declarationsOf, entriesOf } from "./entries.ts";
-import { compile } from "./project.ts";
 
 /** A statement that compiles if the export is kept. It knows the two entries as `Old` and `New`. */
 type Probe = { readonly id: string; readonly specifier: string; readonly statement: string };

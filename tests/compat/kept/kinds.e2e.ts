@@ -3,9 +3,9 @@ import { cpSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { globSync } from "tinyglobby";
 import { describe, expect, test } from "vitest";
+import { linkPackages, writeFiles } from "../project.ts";
 import { ensureCheckout, releasesWithKinds, thisCheckout } from "../releases.ts";
 import { startRelease } from "../upgrade.ts";
-import { linkPackages, writeFiles } from "./project.ts";
 
 const failingJob = `new Probe(chart, "probe", {
   apiVersion: "batch/v1", kind: "Job", metadata: { name: arguments[1].name + "-probe" },

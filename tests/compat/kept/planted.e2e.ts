@@ -2,10 +2,10 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { makeFolder } from "../project.ts";
 import { ensureCheckout, releases, thisCheckout } from "../releases.ts";
 import { compareExports } from "./exports.ts";
 import { compareCompiling, snippetsOf, starterOf } from "./programs.ts";
-import { makeFolder } from "./project.ts";
 
 function plant(declarations: string, from: string, to: string): string {
   const copy = makeFolder();

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { globSync } from "tinyglobby";
 import { parseSync } from "vite";
-import { compile } from "./project.ts";
+import { compile } from "../project.ts";
 
 type Files = Record<string, string>;
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
-import { thisCheckout } from "../releases.ts";
+import { thisCheckout } from "./releases.ts";
 
 /** The folder lasts as long as the current test. */
 export function makeFolder(): string {
