@@ -30,15 +30,16 @@ const store = (version: number) =>
     run("StatefulSet", name + "-database", { image: "db:${version}", volumeMounts: [{ name: "data", mountPath: "/data" }] }, {}, {
       serviceName: name, replicas: 2,
       volumeClaimTemplates: [{ metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "${version}Gi" } } } }] });
-    if (${version} > 1) run("Deployment", "pool-" + secret("pool").toLowerCase());`,
+    if (${version} > 1) run("Deployment", "pool-" + secret("pool").toLowerCase());
+    if (${version} > 1) add("v1", "Secret", { name: ("pool-" + secret("pool") + "-and-" + secret("more")).toLowerCase() });`,
   );
 
 const front = kind(
   "Front",
-  'creates: ["deployments.apps"], reads: ["secrets"]',
+  'creates: ["deployments.apps", "secrets"], reads: ["secrets"]',
   `const marked = { "slipway/restart-on-config-change": "true" };
   const reading = (key) => ({ env: [{ name: "A", valueFrom: { secretKeyRef: { name, key } } }] });
-  run("Deployment", "marked", reading("port"), marked);
+  run("Deployment", "marked-" + secret("a").toLowerCase(), reading("port"), marked);
   run("Deployment", "other-key", reading("host"), marked);
   run("Deployment", "unmarked", reading("port"));
   run("Deployment", "looking", { args: [lookup("secrets", name)?.data.port ?? ""] });`,
@@ -68,7 +69,7 @@ test("a plan and its undo name the image on a claim, the restarts of a sibling, 
 
   const restarts = [
     " Restarts: StatefulSet/shop-database (1 instance)",
-    " Front/shop: Deployment/marked, which follows Secret/shop (1 instance)",
+    " Front/shop: Deployment/marked-***, which follows Secret/shop (1 instance)",
     " Front/shop: Deployment/looking, which follows Secret/shop (1 instance)",
   ].join("\n");
   const json = await run("plan", store(2), ...asSet, "-o", "json");
@@ -83,6 +84,6 @@ test("a plan and its undo name the image on a claim, the restarts of a sibling, 
   const undo = await run("kinds", "undo", "Store", "--dry-run");
   expect(undo).toContain("db:2 becomes db:1");
   expect(undo).toContain(`${restarts}\n Requests: CPU -100m (1 instance)`);
-  expect(json + applied + undo).not.toMatch(/pool-\w/);
+  expect(json + applied + undo).not.toMatch(/(?:pool|-and|marked)-\w/);
   expect(await run("plan", store(3), ...asSet, "-o", "markdown")).toContain("Requests: storage +2Gi (1 instance)");
 });

@@ -118,3 +118,9 @@ test("an object's name is readable although its own Secret repeats it, unless it
   ]);
   expect(secrets.mask("the claim data-shop-db-0, PASSWORD=postgres")).toBe("the claim data-shop-db-0, PASSWORD=***");
 });
+
+test("a looked-up credential is masked in a name, which has it in lower case", () => {
+  const secrets = withData({ token: "Xk29LmQp7" });
+  secrets.addOwnObjects([{ apiVersion: "batch/v1", kind: "Job", metadata: { name: "a-xk29lmqp7" } }]);
+  expect(secrets.mask("Job/a-xk29lmqp7")).toBe("Job/a-***");
+});

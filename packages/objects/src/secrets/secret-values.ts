@@ -34,8 +34,8 @@ export class SecretValues {
 
   addGenerated(values: Readonly<Record<string, string>>): void {
     for (const value of Object.values(values)) {
-      this.#add([value.toLowerCase()], [value]); // a name has it in lower case
-      if (value.length >= minLength) this.#guarded.add(value).add(value.toLowerCase());
+      this.#add([], [value]);
+      this.#guardInNames(value);
     }
   }
 
@@ -133,6 +133,7 @@ export class SecretValues {
         if (text.length < minLength || !isPrivate(text)) continue;
         this.#add([text, text.trim(), bytes], parts.includes(text) ? [...parts, bytes] : parts);
         for (const value of this.#guardedIn(key, text.trim(), parts, isOwn)) this.#guarded.add(value);
+        if (!isOwn) for (const part of parts) this.#guardInNames(part);
       }
     }
     return this.#all;
@@ -145,6 +146,15 @@ export class SecretValues {
     if (isOwn) return credentials.filter(isStrong);
     const isAddress = /host(?:[-_.]?name)?$/i.test(key) || this.#subject.includes(value);
     return [...credentials, ...(isAddress ? [] : [value])].filter(({ length }) => length >= minLength);
+  }
+
+  /** A name has a value in lower case. */
+  #guardInNames(value: string): void {
+    if (value.length < minLength) return;
+    this.#guarded.add(value);
+    if (!/^[\w.-]+$/.test(value)) return;
+    this.#add([value.toLowerCase()], []);
+    this.#guarded.add(value.toLowerCase());
   }
 
   #add(harmless: readonly string[], confidential: readonly string[]): void {

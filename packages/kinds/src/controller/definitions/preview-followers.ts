@@ -3,12 +3,15 @@ import { mapBounded, refOfChild } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject, type ObjectKey, objectAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { groupBy, keptPodsOf } from "@slipway/objects/facts";
+import { decodedDataOf, SecretValues } from "@slipway/objects/secrets";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { unlessUnreadable } from "../../operations/read-linked.ts";
 import { recordedChildren } from "../../record/children.ts";
+import { parentOf } from "../../record/parent.ts";
 import { isPaused } from "../../rollout-model/instance.ts";
+import { notedSecretOf, secretRefOf } from "../instances/secrets/generated-secret.ts";
 import { type ConfigSource, configSourcesOf } from "../instances/workloads/config-sources.ts";
-import type { ChildChange } from "../rollouts/describe-plan.ts";
+import { type ChildChange, maskNames } from "../rollouts/describe-plan.ts";
 import { type Follower, findLookingUp, isConfig, type PlanAccess } from "./preview-lookups.ts";
 
 /** Kinds whose instances the caller may not list are left out. */
@@ -22,11 +25,18 @@ export async function findFollowers(
   const [first, ...others] = new Set([...written.values()].map(({ ref }) => ref.namespace));
   const listed = await reader.list(kindDefinitionKind, { signal }).catch(unlessUnreadable);
   const definitions = (listed?.items ?? []) as readonly KindDefinition[]; // by their CRD
-  const candidates = await mapBounded(definitions.filter(mayFollow), 4, async ({ spec }) => {
+  const candidates = await mapBounded(definitions.filter(mayFollow), 4, async ({ metadata, spec }) => {
     const { group, version, kind, scope } = spec;
     const namespace = others.length === 0 && scope !== "Cluster" ? first : undefined;
     const instances = await reader.list({ group, version, kind }, { namespace, signal }).catch(unlessUnreadable);
-    return (instances?.items ?? []).flatMap(followersIn).filter(({ source }) => written.has(source));
+    return (instances?.items ?? []).flatMap((instance) =>
+      followersIn(instance)
+        .filter(({ source }) => written.has(source))
+        .map((follower) => {
+          const parent = parentOf(instance, metadata.name ?? "");
+          return { ...follower, generated: notedSecretOf(parent) ? secretRefOf(parent) : undefined };
+        }),
+    );
   });
   const restarted = await mapBounded(candidates.flat(), 8, async (follower) => {
     const workload = await reader.get(follower.workload, { signal }).catch(unlessUnreadable);
@@ -35,8 +45,13 @@ export async function findFollowers(
     const change = written.get(follower.source);
     return source && change && isFelt(change, source) && !keptPodsOf(workload)?.areAll ? [follower] : [];
   });
+  const marked = await mapBounded(restarted.flat(), 8, async ({ generated, ...follower }) => {
+    const secrets = new SecretValues();
+    secrets.addGenerated(decodedDataOf(generated && (await reader.get(generated, { signal }).catch(unlessUnreadable))));
+    return { ...follower, maskedNames: maskNames([{ ref: follower.workload }], secrets) };
+  });
   const lookingUp = await findLookingUp([...written.keys()], definitions, access);
-  return groupBy([...restarted.flat(), ...lookingUp], ({ source }) => source);
+  return groupBy([...marked, ...lookingUp], ({ source }) => source);
 }
 
 function changesContent(change: ChildChange): boolean {

@@ -38,6 +38,7 @@ export async function previewsForReader<Preview extends InstancePreview>(
       .map(({ parent, ref }) => (parent === undefined ? "" : `${parent}: `) + shortName(ref));
     return withMaskedNames({
       ...preview,
+      maskedNames: [preview, ...following].flatMap(({ maskedNames = [] }) => maskedNames),
       ...(restarts.length > 0 && { consequences: [...consequences, ...restarts] }),
       ...(newWorkloads.length > 0 && { newWorkloads }),
     });
@@ -45,8 +46,10 @@ export async function previewsForReader<Preview extends InstancePreview>(
 }
 
 function withMaskedNames<Preview extends InstancePreview>(preview: Preview): Preview {
-  const { maskedNames, ...rest } = preview;
-  if (maskedNames === undefined) return preview;
-  const mask = (text: string): string => maskedNames.reduce((all, [name, shown]) => all.replaceAll(name, shown), text);
+  const { maskedNames = [], ...rest } = preview;
+  if (maskedNames.length === 0) return rest as Preview; // the member is optional
+  // One name may be a part of another, which has a second secret.
+  const names = maskedNames.toSorted(([a], [b]) => b.length - a.length);
+  const mask = (text: string): string => names.reduce((all, [name, shown]) => all.replaceAll(name, shown), text);
   return mapTexts(rest as unknown as JsonValue, mask) as unknown as Preview; // previews are plain data
 }

@@ -16,6 +16,7 @@ import { unlessUnreadable } from "../../operations/read-linked.ts";
 import { recordedChildren } from "../../record/children.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { isPaused } from "../../rollout-model/instance.ts";
+import type { InstancePreview } from "../rollouts/preview.ts";
 import { previewInstance } from "../rollouts/preview-instance.ts";
 import { withChildren } from "../rollouts/preview-nested.ts";
 import { PublishedKinds } from "./published-kinds.ts";
@@ -25,6 +26,8 @@ export interface Follower {
   readonly instance: ObjectRef;
   readonly workload: ObjectRef;
   readonly source: ObjectKey;
+  /** Has the workload's name if that holds a secret. @default none */
+  readonly maskedNames?: InstancePreview["maskedNames"];
 }
 
 /** A client that remembers what the dry runs of Secrets and ConfigMaps have answered. */
@@ -102,7 +105,8 @@ async function findRestarted(
     .filter(({ restarts }) => restarts && isRead)
     .map(({ ref }) => ({
       instance: refOf(instance),
-      workload: { ...ref, name: new Map(maskedNames).get(ref.name) ?? ref.name },
+      workload: ref,
+      maskedNames,
       source: formatObjectKey(source),
     }));
 }
