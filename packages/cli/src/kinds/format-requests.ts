@@ -4,26 +4,36 @@ import type { InstancePreview } from "@slipway/kinds/controller";
 import { countInstances } from "@slipway/kinds/operations";
 import { groupBy } from "@slipway/objects/facts";
 import { andMore } from "@slipway/objects/internal";
+import { clustersOf, type Line, type Part } from "../plan/lines.ts";
 
 /** Tenants choose their sizes, so only the most frequent ones are listed. */
 const maxSizes = 3;
 
 /** The member `requests` of a kind in `-o json`. */
-export function totalRequests(instances: readonly InstancePreview[]): Pick<InstancePreview, "requests"> {
+export function totalRequests(
+  instances: readonly Pick<InstancePreview, "requests">[],
+): Pick<InstancePreview, "requests"> {
   const requests = sumRequests(instances.flatMap((each) => each.requests ?? []));
   return requests.length === 0 ? {} : { requests };
 }
 
-export function describeRequests(instances: readonly InstancePreview[]): readonly string[] {
+export function requestLines(
+  parts: readonly Part<{ readonly instances: readonly InstancePreview[] }>[],
+): readonly Line[] {
+  const instances = parts.flatMap(({ of, value }) => value.instances.map(({ requests }) => ({ of, requests })));
   const changing = instances.filter(({ requests }) => requests !== undefined);
   const sizes = [...groupBy(changing, formatRequests)].sort(([, a], [, b]) => b.length - a.length);
   const total = `${formatRequests(totalRequests(changing)) || "no change"} in total (${countInstances(changing.length)})`;
+  const hidden = sizes.slice(maxSizes).flatMap(([, some]) => some);
   return [
     ...sizes
       .slice(0, maxSizes)
-      .map(([text, { length }]) => `${text}${length > 1 ? " each" : ""} (${countInstances(length)})`),
-    ...andMore(sizes.length - maxSizes, "see -o json"),
-    ...(changing.length > 1 ? [total] : []),
+      .map(([text, some]) => ({
+        text: `${text}${some.length > 1 ? " each" : ""} (${countInstances(some.length)})`,
+        of: clustersOf(some),
+      })),
+    ...andMore(sizes.length - maxSizes, "see -o json").map((text) => ({ text, of: clustersOf(hidden) })),
+    ...(changing.length > 1 ? [{ text: total, of: clustersOf(changing) }] : []),
   ];
 }
 

@@ -145,3 +145,25 @@ test("the summary follows its cause, and has every restart and the total of the 
     /CPU \+500m, memory -512Mi, storage \+5G each .*\n +CPU \+1, memory -1Gi, storage \+10G in total/,
   );
 });
+
+test("the total of the requests counts every environment", () => {
+  const requests = [{ cpuMillis: 500, memoryBytes: 0, storageBytes: 0 }];
+  const value = { instances: ["n/x", "n/y"].map((instance) => ({ instance, changes: [], requests })) };
+  expect(
+    summaryLines(
+      "App",
+      ["a", "b"].map((of) => ({ of, value })),
+    ).at(-1),
+  ).toEqual({ text: expect.stringContaining("CPU +2 in total (4 instances)"), of: ["a", "b"] });
+});
+
+test("a reference to an earlier group hides no child that only the later one loses", () => {
+  const common = many.map((each) => child(`${each}x`, changed(`spec.${each}`)));
+  const deleted = (name: string): Child => ({ ...child(name), action: "delete" });
+  const text = listed([
+    { instance: "n/blog", changes: [...common, deleted("blog"), deleted("blog-cache")] },
+    { instance: "n/webshop", changes: [...common, deleted("webshop"), deleted("webshop-web")] },
+  ]);
+  expect(text).toMatch(/Deployment\/webshop-web +is deleted/);
+  expect(text).not.toContain("all of its changes");
+});

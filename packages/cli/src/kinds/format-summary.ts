@@ -15,7 +15,7 @@ import { foldTexts, gainedRights, hasStatusCode } from "@slipway/objects/facts";
 import { andMore } from "@slipway/objects/internal";
 import { clustersOf, foldTextsOf, type Line, type Part } from "../plan/lines.ts";
 import { alignColumns } from "../plan/print-plan.ts";
-import { describeRequests } from "./format-requests.ts";
+import { requestLines } from "./format-requests.ts";
 
 const maxFacts = 6;
 
@@ -64,9 +64,9 @@ export function summaryLines(title: string, parts: readonly Part<Summarized>[]):
   const rows = topics.flatMap((topic) => {
     const ofKind = parts.map(({ of, value }) => ({
       of,
-      value: topic === "Requests" ? describeRequests(value.instances) : (value.ofKind?.[topic] ?? []).map(printable),
+      value: (value.ofKind?.[topic] ?? []).map(printable),
     }));
-    const lines = [...foldTextsOf(ofKind), ...factLines(topic, parts)];
+    const lines = topic === "Requests" ? requestLines(parts) : [...foldTextsOf(ofKind), ...factLines(topic, parts)];
     return lines.map(({ text, of }, index) => ({ of, cells: [index === 0 ? `  ${topic}:` : "", printable(text)] }));
   });
   if (rows.length === 0) return [];

@@ -1,4 +1,5 @@
 /** Instances that differ in a little are listed apart. A later group refers to an earlier one for what they share. */
+import { groupBy } from "@slipway/objects/facts";
 import type { Row } from "../plan/format-plan.ts";
 
 export interface ListedRows {
@@ -16,8 +17,10 @@ export function countLines(rows: readonly Row[]): number {
 
 export function withoutRepeats(own: ListedRows, earlier: readonly ListedRows[]): readonly Row[] {
   for (const other of earlier) {
-    const known = new Set(other.rows.map((row) => generalForm(row, other, own)));
-    const same = own.rows.filter((row) => known.has(generalForm(row, own, other)));
+    const known = groupBy(other.rows, (row) => generalForm(row, other, own));
+    const forms = groupBy(own.rows, (row) => generalForm(row, own, other));
+    // Two children may have one general form, and then each needs a counterpart.
+    const same = [...forms].flatMap(([form, rows]) => (known.get(form)?.length === rows.length ? rows : []));
     if (countLines(same) < minSaved) continue;
     const rest = own.rows.filter((row) => !same.includes(row));
     const isAll = same.length === other.rows.length;
