@@ -96,7 +96,8 @@ function parseImage(image: string): { repository: string; major: string; digest:
 
 /** Empty for a tag such as `latest`, a date or a commit. An extension's tag, as in `2.11-pg15`, has two versions. */
 function majorOf(tag: string): string {
-  const [, own] = /^(?:v|[a-z-]+-v?(?=\d+\.))?(?!\d{4}-\d\d-)(\d{1,4})(?:$|[._-]|alpha|beta|rc)/i.exec(tag) ?? [];
+  const [, own] =
+    /^(?:v|[a-z][a-z\d-]*-v?(?=\d+\.))?(?!\d{4}-\d\d-)(\d{1,4})(?:$|[._-]|alpha|beta|rc)/i.exec(tag) ?? [];
   const [, postgres] = /(?:^|[_-])p?pg(\d+)/.exec(tag) ?? [];
   return [own, postgres].filter(Boolean).join();
 }

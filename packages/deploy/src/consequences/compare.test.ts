@@ -337,6 +337,8 @@ test.for<[string, string, boolean]>([
   ["db:v1.2", "db:v2.0", true],
   ["db:v1.2", "db:1.3", false],
   ["db:16-alpine", "db:15-alpine", true],
+  ["db:ubi8-15.3-2", "db:ubi8-16.1-0", true],
+  ["db:ubi8-15.3-2", "db:ubi9-15.4-0", false],
   ["db:pg15", "db:pg16", true],
   ["db:2.11-pg15", "db:2.11-pg16", true],
   ["db:15", "db:latest", true],
