@@ -71,8 +71,12 @@ export async function weighRender(
   const secrets = cause.isWholeRender && (preview || isByRevision(cause)) ? decodedDataOf(rendered.secret) : {};
   const isRestored = restoredRecordOf(parent.object) !== undefined;
   const comparison = { ...objects, manager: parent.fieldManager, changes, deletions, secrets, isRestored };
-  const isWanted = ({ reason }: Consequence): boolean =>
-    preview === undefined ? guarded.has(reason) : !(isProvisional(rendered) && reason.startsWith("Service"));
+  const isWanted = ({ reason }: Consequence): boolean => {
+    if (preview === undefined) return guarded.has(reason);
+    // An image refuses nothing, so the controller's own check lists no claims for it.
+    if (reason === "ImageChanged") return context.kind.options.watches !== undefined;
+    return !(isProvisional(rendered) && reason.startsWith("Service"));
+  };
   const { consequences, claims } = await findConsequences(comparison, listerOf(context), isWanted);
   const facts = { prepared, changes, before, deletions, claims, asker };
   const costs: Cost[] = [];
