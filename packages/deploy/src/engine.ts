@@ -3,11 +3,19 @@
 export { findingsFormat, type StoredFinding, storedFindingsOf } from "@slipway/objects/facts";
 export { deleteObject, updateObject } from "./apply/apply-change.ts";
 export { classesOf, noteAbsentClasses } from "./consequences/absent-classes.ts";
+export { imageChangeBetween } from "./consequences/changed-images.ts";
 export type { Comparison, Consequence } from "./consequences/consequence.ts";
 export { findConsequences, type ListIn, readClaims } from "./consequences/find-consequences.ts";
 export { findUnmounted, type Mount, mountsOf, podSpecOf } from "./consequences/mounts.ts";
 export { findRequestChanges, type RequestChange, sumRequests } from "./consequences/requests.ts";
-export { describeConsequence, describeReplacement, listClaims, shortName, type Topic } from "./consequences/wording.ts";
+export {
+  describeConsequence,
+  describeReplacement,
+  imageSteps,
+  listClaims,
+  shortName,
+  type Topic,
+} from "./consequences/wording.ts";
 export { sha256 } from "./inventory/digest.ts";
 export { entryOf, jobSpecOf } from "./inventory/entry.ts";
 export { ignoreMark, isOwnersManager, otherParentOf, type Syncer, syncerOf } from "./inventory/owners.ts";

@@ -61,7 +61,14 @@ function describeChange(change: ChildChange, detail: Detail): Row {
   if (action === "keep") return { sign: "o", name, facts: ["is no longer rendered, and stays with its data"] };
   const facts = describeDifferences(differences, detail);
   if (action === "recreate") return { sign: "±", name, facts: [describeReplacement(ref), ...facts] };
-  return { sign: "~", name, facts: restarts ? [...facts, "its pods restart"] : facts };
+  return { sign: "~", name, facts: restarts ? withRestart(facts, detail) : facts };
+}
+
+/** The summary has the restarts too, so a long plan spends no line on them, except after the lines of a script. */
+function withRestart(facts: readonly string[], detail: Detail): readonly string[] {
+  const last = facts.at(-1);
+  if (detail !== "counts" || last === undefined || last.startsWith(" ")) return [...facts, "its pods restart"];
+  return facts.with(-1, `${last}; its pods restart`);
 }
 
 function describeDifferences(differences: readonly Difference[], detail: Detail): readonly string[] {
@@ -70,7 +77,7 @@ function describeDifferences(differences: readonly Difference[], detail: Detail)
     differences.toSorted((a, b) => rank(a) - rank(b)),
     detail === "counts" ? 1 : undefined,
   );
-  const lines = [...groupBy(some, (each) => listOf(each) ?? each.path)].flatMap(([list, items]) =>
+  const lines = [...groupBy(some, (each) => listOf(each) ?? `${each.path}: ${each.change}`)].flatMap(([list, items]) =>
     items.length === 1
       ? describeDifference(items[0], detail)
       : printable(`${list} ${items.map(describeItem).join(", ")}`),
@@ -102,7 +109,8 @@ function describeDifference(difference: Difference, detail: Detail): readonly st
   const [isComplete, hasLines] = [detail === "complete", detail !== "counts" || isEssential(difference)];
   const [head, ...lines] = formatLines(difference, hasLines) ?? [formatDifference(difference)];
   const wanted = isComplete ? lines : lines.filter((line) => /^ {2}[-+]/.test(line));
-  const some = isComplete || isEssential(difference) ? wanted : wanted.slice(0, shown.lines);
+  const some =
+    isComplete || isEssential(difference) || wanted.length === shown.lines + 1 ? wanted : wanted.slice(0, shown.lines);
   const more = andMore(wanted.length - some.length, "see slipway diff").map((line) => `  ${line}`);
   return [printable(head ?? ""), ...some, ...more];
 }

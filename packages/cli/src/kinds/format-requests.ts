@@ -26,12 +26,10 @@ export function requestLines(
   const total = `${formatRequests(totalRequests(changing)) || "no change"} in total (${countInstances(changing.length)})`;
   const hidden = sizes.slice(maxSizes).flatMap(([, some]) => some);
   return [
-    ...sizes
-      .slice(0, maxSizes)
-      .map(([text, some]) => ({
-        text: `${text}${some.length > 1 ? " each" : ""} (${countInstances(some.length)})`,
-        of: clustersOf(some),
-      })),
+    ...sizes.slice(0, maxSizes).map(([text, some]) => ({
+      text: `${text}${some.length > 1 ? " each" : ""} (${countInstances(some.length)})`,
+      of: clustersOf(some),
+    })),
     ...andMore(sizes.length - maxSizes, "see -o json").map((text) => ({ text, of: clustersOf(hidden) })),
     ...(changing.length > 1 ? [{ text: total, of: clustersOf(changing) }] : []),
   ];

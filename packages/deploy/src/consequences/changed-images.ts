@@ -4,7 +4,7 @@ import { refOf } from "@slipway/objects/cluster";
 import { groupBy, keyOf } from "@slipway/objects/facts";
 import type { Change } from "../model/change.ts";
 import type { Comparison, Consequence, ImageStep } from "./consequence.ts";
-import { mountsOf, podSpecOf } from "./mounts.ts";
+import { type Mount, mountsOf, podSpecOf } from "./mounts.ts";
 
 /** A container that mounts claims. */
 interface User {
@@ -20,8 +20,7 @@ export function findChangedImages({ before, after, changes = [], claims: existin
   const later = earlier.length === 0 ? [] : after.flatMap(usersIn);
   const found = earlier.flatMap((user) => {
     const heirs = heirsOf(user, earlier, later);
-    const heir =
-      heirs.find(({ image }) => parseImage(image).repository === parseImage(user.image).repository) ?? heirs[0];
+    const heir = heirs.find(({ image }) => isSameRepository(image, user.image)) ?? heirs[0];
     if (heir === undefined) return [];
     const [from, to] = [user.image, isSame(user, heir) ? imageAfter(user, heir, changes) : heir.image];
     const step = stepBetween(from, to);
@@ -32,6 +31,28 @@ export function findChangedImages({ before, after, changes = [], claims: existin
   // An init container often has the image of the server.
   const alike = groupBy(found, ({ ref, from, to }) => `${formatObjectKey(ref)} ${from} ${to}`);
   return [...alike.values()].map(([first]) => first);
+}
+
+/** What would change for the data of `lost` if the volume of `next` took its claim. */
+export function imageChangeBetween(
+  lost: Mount,
+  next: Mount,
+): { from: string; to: string; step: ImageStep } | undefined {
+  const imagesAt = ({ workload, claim }: Mount): readonly string[] =>
+    usersIn(workload).flatMap(({ isInit, claims, image }) =>
+      !isInit && claims.some(({ name }) => name === claim.name) ? image : [],
+    );
+  const later = imagesAt(next);
+  return imagesAt(lost).flatMap((from, index) => {
+    // A sidecar may go without a successor.
+    const to = later.find((each) => isSameRepository(from, each)) ?? (index === 0 ? later[0] : undefined) ?? from;
+    const step = stepBetween(from, to);
+    return step === undefined ? [] : { from, to, step };
+  })[0];
+}
+
+function isSameRepository(a: string, b: string): boolean {
+  return parseImage(a).repository === parseImage(b).repository;
 }
 
 function usersIn(workload: KubernetesObject): readonly User[] {
@@ -82,9 +103,10 @@ function imageAfter(live: User, wanted: User, changes: readonly Change[]): strin
 function stepBetween(from: string, to: string): ImageStep | undefined {
   const [a, b] = [parseImage(from), parseImage(to)];
   if (a.digest !== undefined && a.digest === b.digest) return undefined;
-  if (a.repository !== b.repository) return "repository";
+  const isMajor = a.major !== b.major && a.major !== "" && b.major !== "";
+  if (a.repository !== b.repository) return isMajor ? "both" : "repository";
   if (a.major === b.major) return undefined;
-  return a.major === "" || b.major === "" ? "unknown" : "major";
+  return isMajor ? "major" : "unknown";
 }
 
 function parseImage(image: string): { repository: string; major: string; digest: string | undefined } {

@@ -43,7 +43,7 @@ interface Place {
 }
 
 /** What differs between two images. `unknown`: only one of their tags names a version. */
-export type ImageStep = "repository" | "major" | "unknown";
+export type ImageStep = "repository" | "major" | "both" | "unknown";
 
 /** `ref` is the object that the consequence is about: a claim for those of mounts, and otherwise a child. */
 export type Consequence = { readonly ref: ObjectRef } & (
@@ -60,6 +60,8 @@ export type Consequence = { readonly ref: ObjectRef } & (
       readonly reason: "DataPathChanged" | "DataFolderChanged";
       readonly setting: string;
       readonly to: string;
+      /** Whether no claim is mounted at `to` or above it. @default false */
+      readonly isOnNoClaim?: boolean;
     } & Place)
   | {
       readonly reason: "ClaimsScaledAway";

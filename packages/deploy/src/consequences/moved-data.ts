@@ -127,7 +127,11 @@ function compareFolder(folder: Folder, container: Container, next: Container): r
 function compareSettings(folder: Folder, container: Container, next: Container): readonly Consequence[] {
   return [...container.settings].flatMap(([setting, text]) => {
     const isKnown = dataVariables.some((name) => setting === `the variable ${name}`);
-    const changed = (reason: "DataFolderChanged" | "DataPathChanged", to: string): readonly Consequence[] =>
+    const changed = (
+      reason: "DataFolderChanged" | "DataPathChanged",
+      to: string,
+      isOnNoClaim = false,
+    ): readonly Consequence[] =>
       folder.mounts.map((mount) => ({
         reason,
         ref: mount.claim,
@@ -136,6 +140,7 @@ function compareSettings(folder: Folder, container: Container, next: Container):
         path: clean(text),
         setting,
         to,
+        isOnNoClaim,
       }));
     // The image may well have the same folder, so this is no reason to refuse.
     if (isKnown && !next.settings.has(setting))
@@ -149,7 +154,7 @@ function compareSettings(folder: Folder, container: Container, next: Container):
     if (isInClaim && subPathAt(server, to) === subPathAt(folder, path)) return [];
     // Under an unchanged value, it is the mounts that have changed, and those have consequences of their own.
     if (path === to && !(isKnown && (isInClaim || server === undefined))) return [];
-    return changed(isKnown ? "DataFolderChanged" : "DataPathChanged", to);
+    return changed(isKnown ? "DataFolderChanged" : "DataPathChanged", to, !server?.mounts.length);
   });
 }
 

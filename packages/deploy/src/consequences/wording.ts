@@ -13,9 +13,10 @@ interface Row<Found> {
 
 export const shortName = (ref: ObjectRef): string => formatReference({ ...ref, namespace: "" });
 
-const imageSteps: Readonly<Record<ImageStep, string>> = {
+export const imageSteps: Readonly<Record<ImageStep, string>> = {
   repository: "an image of another repository",
   major: "another major version",
+  both: "another major version from another repository",
   unknown: "what may be another major version",
 };
 
@@ -51,8 +52,12 @@ const rows: { readonly [Reason in Consequence["reason"]]: Row<Consequence & { re
   },
   DataFolderChanged: {
     topic: "Data",
-    says: (it) =>
-      `${it.setting} ${it.path === it.to ? `stays ${it.to}, where something else gets mounted` : `goes from ${it.path} to ${it.to}`}, so ${it.container} may not find its data`,
+    says: ({ setting, path, to, container, isOnNoClaim }) => {
+      const change = path === to ? `stays ${to}` : `goes from ${path} to ${to}`;
+      if (isOnNoClaim)
+        return `${setting} ${change}, which would be on no claim, so ${container} would not find its data`;
+      return `${setting} ${change}${path === to ? ", where something else gets mounted" : ""}, so ${container} may not find its data`;
+    },
   },
   ClaimsScaledAway: {
     topic: "Data",

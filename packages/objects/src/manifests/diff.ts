@@ -11,6 +11,7 @@ import {
 import { compareQuantities, parseQuantity, type Quantity } from "../meta/quantity.ts";
 import { maskSecretPair } from "../secrets/mask.ts";
 import { normalizeSecret } from "../secrets/secret.ts";
+import { type ItemPair, pairByPosition } from "./pair-items.ts";
 
 /** A single difference. An added or removed field or item is reported as a whole. */
 export type Difference =
@@ -41,12 +42,25 @@ export interface DiffOptions {
  * Paths look like `spec.containers[name="web"].image`.
  */
 export function diffObjects(before: JsonObject, after: JsonObject, options: DiffOptions = {}): Difference[] {
+  return diffPairing(pairByPosition, before, after, options);
+}
+
+type Pairing = (before: JsonArray, after: JsonArray) => readonly ItemPair[];
+
+/** Like {@link diffObjects}, with `pair` for the lists without keys. */
+export function diffPairing(
+  pair: Pairing,
+  before: JsonObject,
+  after: JsonObject,
+  options: DiffOptions = {},
+): Difference[] {
   const normal = [normalizeSecret(before), normalizeSecret(after)] as const;
   const [left, right] = options.showSecrets === true ? normal : maskSecretPair(...normal);
-  return [...diffMembers(left, right, { path: "", isAmount: false })];
+  return [...diffMembers(left, right, { pair, path: "", isAmount: false })];
 }
 
 interface Place {
+  readonly pair: Pairing;
   readonly path: string;
   /** Whether a scalar here is a resource quantity. */
   readonly isAmount: boolean;
@@ -89,17 +103,17 @@ function* diffLists(before: JsonArray, after: JsonArray, place: Place): Generato
   } else if ([...before, ...after].every((item) => typeof item !== "object" || item === null)) {
     yield { change: "changed", path: place.path, before, after };
   } else {
-    for (let index = 0; index < Math.max(before.length, after.length); index += 1) {
-      yield* diffOptional(before[index], after[index], { path: `${place.path}[${index}]`, isAmount: false });
+    for (const item of place.pair(before, after)) {
+      yield* diffOptional(item.before, item.after, { ...place, path: `${place.path}[${item.index}]`, isAmount: false });
     }
   }
 }
 
 type KeyedList = ReadonlyMap<string, JsonValue>;
 
-function* diffKeyedLists(before: KeyedList, after: KeyedList, { path }: Place): Generator<Difference> {
+function* diffKeyedLists(before: KeyedList, after: KeyedList, { pair, path }: Place): Generator<Difference> {
   for (const key of new Set([...before.keys(), ...after.keys()])) {
-    yield* diffOptional(before.get(key), after.get(key), { path: `${path}[${key}]`, isAmount: false });
+    yield* diffOptional(before.get(key), after.get(key), { pair, path: `${path}[${key}]`, isAmount: false });
   }
   const [left, right] = [
     [...before.keys()].filter((key) => after.has(key)),
@@ -168,10 +182,10 @@ const amountParents: ReadonlySet<string> = new Set([
 ]);
 const amounts: ReadonlySet<string> = new Set(["averageValue", "sizeLimit"]);
 
-function member({ path }: Place, name: string): Place {
+function member({ pair, path }: Place, name: string): Place {
   const parent = /[A-Za-z]+$/.exec(path)?.[0] ?? "";
   const step = /^[A-Za-z_][\w-]*$/.test(name) ? `.${name}` : `[${JSON.stringify(name)}]`;
-  return { path: (path + step).replace(/^\./, ""), isAmount: amountParents.has(parent) || amounts.has(name) };
+  return { pair, path: (path + step).replace(/^\./, ""), isAmount: amountParents.has(parent) || amounts.has(name) };
 }
 
 function isSame(before: JsonValue, after: JsonValue, isAmount: boolean): boolean {

@@ -1,7 +1,8 @@
 /** Finds the passwords in custom resources by the names of their fields, and hides them. */
 import { textAt } from "../json/fields.ts";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
-import { type Difference, diffObjects } from "../manifests/diff.ts";
+import { type Difference, diffPairing } from "../manifests/diff.ts";
+import { pairAroundEqualItems } from "../manifests/pair-items.ts";
 import { parseApiVersion } from "../meta/gvk.ts";
 import { builtInScope } from "../meta/scope.ts";
 import { lastAppliedAnnotation, MASK, MASK_AFTER, MASK_BEFORE } from "./mask.ts";
@@ -48,14 +49,14 @@ export function maskPasswordsInText(text: string): string {
   return replaceInText(text, () => MASK);
 }
 
-/** Like `diffObjects`. A changed password is a difference, but its values are not shown. */
+/** Like `diffObjects`, for people. A changed password is shown without its values, and a shifted item not at all. */
 export function diffWithoutPasswords(before: JsonObject, after: JsonObject): Difference[] {
   const numbers = new Map<unknown, number>();
   const number: Hide = (password) => {
     if (!numbers.has(password)) numbers.set(password, numbers.size);
     return `\0${numbers.get(password)}\0`;
   };
-  const differences = diffObjects(maskPasswords(before, number), maskPasswords(after, number));
+  const differences = diffPairing(pairAroundEqualItems, maskPasswords(before, number), maskPasswords(after, number));
   if (numbers.size === 0) return differences;
   return differences.map((difference) => {
     if (difference.change === "reordered") return difference;

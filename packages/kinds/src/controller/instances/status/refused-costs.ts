@@ -1,6 +1,14 @@
 /** The words for the consequences that new code may not have, with the ways out. */
 
-import { type Consequence, deletesClaims, listClaims, type Mount, shortName } from "@slipway/deploy/engine";
+import {
+  type Consequence,
+  deletesClaims,
+  imageChangeBetween,
+  imageSteps,
+  listClaims,
+  type Mount,
+  shortName,
+} from "@slipway/deploy/engine";
 import { formatApiVersion, formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { groupBy, keyOf, remedy, shellWord } from "@slipway/objects/facts";
 import { listSome } from "../../../definition/names.ts";
@@ -85,11 +93,25 @@ function describeUnmounted(
   return [
     `the new code would unmount the claim ${namesOf(found)}, which ${kind}/${metadata.name} has at ${mount.paths[0]}.`,
     lines.length > 0
-      ? `To keep it, ${choice}${pasteAdvice} ${lines.join(" or ")}`
+      ? `${leadToKeepClaim(mount, successorsOf(mount, lost, setting.gained), setting)} ${choice}${pasteAdvice} ${lines.join(" or ")}`
       : `To keep it, ${howToKeep(mount, setting)}.`,
     ...(mark ? [`The StatefulSet then has to be replaced, which interrupts service, so also add: ${mark}`] : []),
     `Only if its data is to be left behind, ${release(found, setting, lines.length > 0 ? "use" : pasteAdvice)}`,
   ];
+}
+
+/** Another program may not read the data, or may convert it for good, so keeping the earlier one comes first. */
+function leadToKeepClaim(mount: Mount, successors: readonly Mount[], setting: Setting): string {
+  const [change] = successors.flatMap((next) => imageChangeBetween(mount, next) ?? []);
+  if (change === undefined) return "To keep it,";
+  const { from, to, step } = change;
+  const stays = setting.wanted.some((each) => keyOf(each) === keyOf(mount.workload));
+  return [
+    `Its data is from ${from}, and ${successors.length > 1 ? "a possible" : "the"} successor runs ${to}, ${step === "unknown" ? "" : "which is "}${imageSteps[step]}.`,
+    stays
+      ? "To keep it, keep the earlier image unless the new one can read that data, and"
+      : `To keep it, ${howToKeep(mount, setting)}. Only if the successor's image can read that data,`,
+  ].join(" ");
 }
 
 /** The way that is left if no new volume can take the claim. */
@@ -114,7 +136,15 @@ function describeCovered(found: OfMounts<Having<"ClaimCovered">>, setting: Setti
 }
 
 function describeRepointed(found: OfMounts<Having<"DataFolderChanged">>, setting: Setting): readonly string[] {
-  const [{ ref, mount, container, setting: variable, path, to }] = found;
+  const stray = found.find(({ isOnNoClaim }) => isOnNoClaim);
+  const { ref, mount, container, setting: variable, path, to } = stray ?? found[0];
+  if (stray !== undefined) {
+    return [
+      `the new code would have ${variable} of ${container} point at ${to}, which would be on no claim, so new data may be lost with each pod.`,
+      `Its data is at ${path}, in the claim ${namesOf(found)}.`,
+      `To keep it in use, leave the variable at ${path}, and mount the claim at ${mount.paths.join(" and ")} as before.`,
+    ];
+  }
   const paths = [...new Set(found.map((each) => each.to))].join();
   const claims = `pvc ${[...new Set(found.map((each) => each.ref.name))].join(" ")} -n ${ref.namespace}`;
   const line = setting.isParents ? undefined : dataPathLine(mount, paths, setting);
