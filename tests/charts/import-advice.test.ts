@@ -154,7 +154,7 @@ describe.skipIf(helm === undefined)("what import finds by rendering (needs helm)
     const { stderr } = await importChart(
       "shared",
       1,
-      `{ passcode: sesame, pin: 1234, encoded: c2VzYW1lMg==, db: { word: abc, host: db.local }, user: admin, fallback: "", mine: a,
+      `{ passcode: sesame, pin: 1234, encoded: c2VzYW1lMg==, db: { word: abc, host: localhost }, user: admin, fallback: "", mine: a,
 users: [{ name: jane, code: xyz }], tls: { secret: certs }, unusedPassword: sesame, token: tokens }`,
       settings(
         {
@@ -189,7 +189,7 @@ ${object("Endpoints", "", "{{ if .Values.scoped }}{{ .Release.Name }}-{{ end }}p
 ${object("LimitRange", "", "limits")}{{ end }}`;
     const { stderr } = await importChart("cures", 1, values, template);
     expect(stderr).toContain(
-      "In a kind, pass secret() for auth.word, and set rolls to false. No value was found that cures ConfigMap/release-name data.always, so",
+      "In a kind, pass secret() for auth.word, and set rolls to false. No value was found that cures ConfigMap/release-name data.always.\n",
     );
     expect(stderr).toContain(
       "so put the instance's name into account, serviceName, and set scoped to true. Give each of those values another ending. No value was found that cures LimitRange/limits, so",
@@ -243,6 +243,53 @@ dbPassword: twice, url: "db://app:twice@db", adminPassword: $2a$10$abc, password
     expect(stderr).not.toMatch(/In a kind, pass|passwordPolicy|letmein|toor/);
   });
 
+  test("secret() is advised with the chart's length, and a pod's spec and a shared host are named", async () => {
+    const { stderr } = await importChart(
+      "long",
+      1,
+      `{ secretKey: "", token: "", password: ${"change me ".repeat(4)}now }`,
+      settings(
+        {
+          a: "{{ .Values.secretKey | default (randAlpha 60) }}",
+          b: "{{ .Values.token | default (randAlpha 20) }}",
+          c: "{{ .Values.password }}",
+        },
+        "Secret",
+      ) +
+        podWith('args: ["-cookie {{ .Values.token }}"]') +
+        object("Ingress", 'spec: { rules: [{ host: wiki.example }, { host: "{{ .Release.Name }}.example" }] }'),
+    );
+    expect(stderr).toContain("use secret(key, { length: 60 }) for secretKey. The chart writes token into a pod's spec");
+    expect(stderr).toContain("use secret(key, { length: 43 }) for password.\n");
+    expect(stderr).toContain("fixed hosts, which are the same in every release: wiki.example. The");
+  });
+
+  test("secret() is not advised for another system's credential, or for one that a file repeats", async () => {
+    const file = (...lines: string[]) => ["[main]", ...lines].join("\n\n    ");
+    const { stderr } = await importChart(
+      "foreign",
+      1,
+      `{ stripe: { apiKey: word1 }, db: { host: db.corp.example, password: word2 }, cache: { url: "tcp://db:1", password: word3 },
+admin: { password: word4, email: me@example.org } }`,
+      object("Service", "", "db") +
+        settings(
+          { a: "{{ .Values.stripe.apiKey }}", b: "{{ .Values.db.password }}", c: "{{ .Values.admin.email }}" },
+          "Secret",
+        ) +
+        settings({
+          copy: file("password = {{ .Values.admin.password }}", "password = word4"),
+          literal: file("password = word5"),
+          code: file("def read(secret_key: str):"),
+          clean: file("password = {{ .Values.cache.password }}", "; password = word3", "password = read(path)"),
+        }),
+    );
+    expect(stderr).toContain("default passwords: cache.password. Every");
+    expect(stderr).toContain(
+      "credentials: stripe.apiKey, db.password, admin.password, ConfigMap/release-name data.copy, ConfigMap/release-name data.literal. Random",
+    );
+    expect(stderr).not.toMatch(/admin\.email|word\d/);
+  });
+
   test("a new name comes with the values that hold the old one, and is not advised if an address or image would break", async () => {
     const { stderr } = await importChart(
       "addresses",
@@ -293,6 +340,19 @@ dbPassword: twice, url: "db://app:twice@db", adminPassword: $2a$10$abc, password
     const chart = Testing.chart();
     new Store(chart, "store", {});
     expect(Testing.synth(chart)).toMatchObject([{ data: { all: 'db {"major":15,"size":1} west' } }]);
+  });
+
+  test("a subchart that is gone takes one line, and only those of its values that are set are listed", async () => {
+    const claim = object(
+      "PersistentVolumeClaim",
+      "spec: { volumeName: {{ .Values.disk }}, storageClassName: {{ .Values.class }} }",
+    );
+    await importChart("drops", 1, "", "", withStore("drops", 1, "{ disk: a, class: b }", claim));
+    const { stdout } = await importChart("drops", 2, "", "", { "given.yaml": "db: { class: c }" });
+    expect(topic(stdout, "Subcharts that are gone")).toEqual([
+      "db; it has data, so import it from the earlier version's charts/ and render it too",
+    ]);
+    expect(topic(stdout, "Values that are gone")).toEqual(["db.class, which you set"]);
   });
 
   test("a subchart is left out until it is switched on, and then its switches take few renders", async () => {

@@ -4,6 +4,7 @@ import { formatValues, gainedRights, groupBy, immutableDifferences, isHook } fro
 import { andMore } from "@slipway/objects/internal";
 import { resourceOf, rulesFor } from "./chart-advice.ts";
 import { byName } from "./chart-trial.ts";
+import { findGoneSubcharts } from "./probe/gone-subcharts.ts";
 import { findGoneValues, type GoneValue, skippedSubcharts } from "./probe/gone-values.ts";
 import type { Prober } from "./probe/prober.ts";
 
@@ -19,7 +20,13 @@ interface Upgrade {
 }
 
 export async function describeUpgrade(before: Prober, after: Prober): Promise<Upgrade> {
-  const values = await findGoneValues(before, after);
+  const subcharts = findGoneSubcharts(before, after);
+  const isImplied = ({ path, isGiven, successor }: GoneValue): boolean =>
+    !isGiven &&
+    successor === undefined &&
+    subcharts.some((each) => path.replace(/^global\./, "").startsWith(`${each.path}.`));
+  const values = (await findGoneValues(before, after)).filter((each) => !isImplied(each));
+  const cure = "; it has data, so import it from the earlier version's charts/ and render it too";
   const objects = Object.entries(compareObjects(byName(before.output), byName(after.output))).map(
     ([topic, facts]) => [topic, [...facts.slice(0, maxLines), ...andMore(facts.length - maxLines)]] as const,
   );
@@ -27,6 +34,10 @@ export async function describeUpgrade(before: Prober, after: Prober): Promise<Up
     listValues(foldIdle(values.filter((each) => each.verdict === verdict)));
   const skipped = skippedSubcharts(before, after);
   const topics = [
+    [
+      "Subcharts that are gone, with their values",
+      subcharts.map((each) => each.path + (each.objects.some(hasData) ? cure : "")),
+    ],
     ["Values that are gone", listed("gone")],
     ["Undeclared values with which the new version does not render", listed("refused")],
     ...objects,
@@ -83,10 +94,8 @@ function compareObjects(before: Objects, after: Objects): Record<string, readonl
     const successors = added.filter(
       (each) => each.startsWith(`${kind}/`) || (each.endsWith(`/${own}`) && [name, each].every(isWorkloadName)),
     );
-    const hasData =
-      kind === "PersistentVolumeClaim" || memberAt(before.get(name), "spec", "volumeClaimTemplates") !== undefined;
     const fate = successors.length === 0 ? "is gone" : `→ ${successors.join(" or ")}`;
-    return `${name} ${fate}${hasData ? "; it has data, which the kind must keep mounted" : ""}`;
+    return `${name} ${fate}${hasData(before.get(name)) ? "; it has data, which the kind must keep mounted" : ""}`;
   });
   const [earlier, later] = [[...before.values()], [...after.values()]];
   const resources = new Set(earlier.map(resourceOf));
@@ -98,6 +107,10 @@ function compareObjects(before: Objects, after: Objects): Record<string, readonl
       ...gainedRights([{ rules: rulesFor(earlier) }], [{ rules: rulesFor(later) }]).map((right) => `rules: ${right}`),
     ],
   };
+}
+
+function hasData(object: KubernetesObject | undefined): boolean {
+  return object?.kind === "PersistentVolumeClaim" || memberAt(object, "spec", "volumeClaimTemplates") !== undefined;
 }
 
 function isWorkloadName(name: string): boolean {

@@ -6,6 +6,7 @@ import { warningAbout } from "./chart-advice.ts";
 import { immutableChanges } from "./chart-changes.ts";
 import { byName, type Trial } from "./chart-trial.ts";
 import { cureForFixedNames } from "./probe/fixed-names.ts";
+import { routedHosts } from "./probe/hosts.ts";
 import type { Prober } from "./probe/prober.ts";
 
 export async function findHabits(prober: Prober): Promise<string[]> {
@@ -27,12 +28,18 @@ export async function findHabits(prober: Prober): Promise<string[]> {
     [...first].flatMap(([name, object]) => (holds(name, object) ? name : []));
   const immutable = immutableChanges(first, upgraded ?? first);
   const fixed = namesWhere((name) => renamed?.has(name));
+  const secondHosts = routedHosts(prober.baseline.outlineOf([...(renamed?.values() ?? [])]));
   return [
     ...warningAbout(
       "it has fixed names, which are the same in every release",
       fixed,
       await cureForFixedNames(prober, fixed),
       10,
+    ),
+    ...warningAbout(
+      "it has fixed hosts, which are the same in every release",
+      routedHosts(prober.baseline.outline).filter((host) => secondHosts.includes(host)),
+      "The Ingresses or routes of all instances would claim them, so give each instance its own.",
     ),
     ...warningAbout(
       "the names of cluster-scoped objects lack the namespace",

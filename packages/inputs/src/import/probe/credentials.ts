@@ -7,6 +7,9 @@ import { decoded, type Entry } from "./outline.ts";
 import { MARK, type Prober } from "./prober.ts";
 import { type Leaf, type Setting, wordsOf } from "./value-paths.ts";
 
+/** What `secret()` gives by default. */
+const secretLength = 32;
+
 /** Only the end of a name counts, so that `passwordLength` and `tokenPath` are settings. */
 export function namesCredential(name: string): boolean {
   const words = wordsOf(name)
@@ -34,7 +37,7 @@ export function passwordsIn(line: string): string[] {
   const afterOptions = line.match(/(?<=--[\w-]*pass(?:word)? +["']?)[^\s"'-][^\s"']*/g) ?? [];
   const parts = /pass|pwd|token|key|secret|@/i.test(line) ? confidentialParts("", line) : [];
   return [...parts, ...afterOptions].filter(
-    (part) => part.trim() !== line.trim() && !/^[$<]/.test(part) && !isPlainSetting(part),
+    (part) => part.trim() !== line.trim() && !/^[$<`]/.test(part) && !isPlainSetting(part),
   );
 }
 
@@ -66,7 +69,7 @@ export function asksForForm(chart: ChartValues, leaf: Leaf, places: readonly Ent
   const description = descriptionOf(chart, leaf.steps.map(String)).toLowerCase();
   return (
     [leaf.path, ...keys].some((name) => form.test(wordsOf(name).join(" "))) ||
-    /\b(?:external|s3|aws|azure|github|slack|mail|smtp|oauth2?|oidc|bind|client secret)\b/.test(
+    /\b(?:external|s3|aws|azure|gcp|google|cloudflare|github|slack|discord|telegram|stripe|paypal|twilio|sendgrid|mailgun|openai|datadog|pagerduty|e?mail|smtp|imap|oauth2?|oidc|bind|bot token|client secret)\b/.test(
       wordsOf(leaf.path).join(" "),
     ) ||
     form.test(description) ||
@@ -79,8 +82,29 @@ function descriptionOf(chart: ChartValues, keys: readonly string[]): string {
   return chart.describe(keys.join(".")) || (inner ? descriptionOf(inner, keys.slice(1)) : "");
 }
 
+/** A value, with the text that the chart has for it and the places where that ends up. */
+export interface UsedValue {
+  readonly leaf: Leaf;
+  readonly text: string;
+  readonly places: readonly Entry[];
+}
+
+/** The sentences that go with the advice to pass `secret()` for these. */
+export function notesOnSecrets(values: readonly UsedValue[]): string[] {
+  const long = values.flatMap(({ leaf, text: { length } }) =>
+    length > secretLength ? `secret(key, { length: ${length} }) for ${leaf.path}` : [],
+  );
+  const exposed = values.flatMap(({ leaf, places }) =>
+    places.some(({ field }) => /containers\[/i.test(field)) ? leaf.path : [],
+  );
+  return [
+    ...(long.length > 0 ? [`The program may need the chart's length, so use ${long.join(", and ")}.`] : []),
+    ...(exposed.length > 0 ? [`The chart writes ${exposed.join(", ")} into a pod's spec in plain text.`] : []),
+  ];
+}
+
 export function withRandomText(leaves: readonly Leaf[]): Setting[] {
-  return leaves.map((leaf, index) => ({ leaf, content: `Zq${index}`.padEnd(32, "x7K") }));
+  return leaves.map((leaf, index) => ({ leaf, content: `Zq${index}`.padEnd(secretLength, "x7K") }));
 }
 
 /** The values for which the chart, with its schemas and checks, takes a text like that of `secret()`. */

@@ -15,6 +15,7 @@ export interface Reach {
   readonly setting: Setting;
   /** The wanted ones. */
   readonly places: readonly Change[];
+  readonly allPlaces: readonly Change[];
   /** How many other objects it renames. */
   readonly renames: number;
 }
@@ -34,7 +35,7 @@ export async function reaching(
       const effect = effects.get(setting);
       const all = typeof effect === "object" ? effect : [];
       const renames = all.filter((place) => place.field === "metadata.name" && !isWanted(place)).length;
-      return { setting, places: all.filter(isWanted), renames };
+      return { setting, places: all.filter(isWanted), allPlaces: all, renames };
     })
     .filter(({ places }) => places.length > 0)
     .toSorted((a, b) => rankOf(a) - rankOf(b));

@@ -3,7 +3,15 @@ import type { ChartOutput } from "@slipway/kinds/helm";
 import { diffObjects } from "@slipway/objects";
 import { listFirst } from "@slipway/objects/internal";
 import { warningAbout } from "../chart-advice.ts";
-import { asksForForm, isCredential, keyOf, looksEncoded, takingRandomText, withRandomText } from "./credentials.ts";
+import {
+  asksForForm,
+  isCredential,
+  keyOf,
+  looksEncoded,
+  notesOnSecrets,
+  takingRandomText,
+  withRandomText,
+} from "./credentials.ts";
 import { describeSetting, guessesFor, type Reach, reaching } from "./cures.ts";
 import { deadReferences, losesParts, referencesTo } from "./harm.ts";
 import { Baseline, type Entry, entriesOf, isChecksum, type Outline, placeOf } from "./outline.ts";
@@ -46,12 +54,16 @@ export async function warnOfRandomOutput(prober: Prober): Promise<string[]> {
     ...(passwords.length > 0 ? [`pass secret() for ${passwords.map(({ path }) => path).join(", ")}`] : []),
     ...best.cures.slice(filled.cures.length).map((cure) => describeGuess(cure, plain.outline, best.outline)),
   ];
+  const advised = used
+    .filter(({ setting }) => passwords.includes(setting.leaf))
+    .map((each) => ({ leaf: each.setting.leaf, text: generatedFor(each, prober)[0] ?? "", places: each.allPlaces }));
   const left = randomPlaces(best.output);
   const remedy = [
     steps.length > 0 && `In a kind, ${steps.join(", and ")}.`,
-    formed.length > 0 && `These need a lasting content in the form that the chart generates: ${formed.join(", ")}.`,
-    left.length > 0 &&
-      `No value was found that cures ${best === plain ? "this" : listFirst(left, 10)}, so the kind has to patch in a lasting content.`,
+    ...notesOnSecrets(advised),
+    formed.length > 0 &&
+      `For these, each instance needs a lasting content of its own, in the form that the chart generates: ${formed.join(", ")}.`,
+    left.length > 0 && `No value was found that cures ${best === plain ? "this" : listFirst(left, 10)}.`,
   ];
   return warningAbout("its output differs between two runs", random, remedy.filter(Boolean).join(" "), 10);
 }

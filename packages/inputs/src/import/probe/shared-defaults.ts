@@ -10,20 +10,17 @@ import {
   keyOf,
   looksEncoded,
   namesCredential,
+  notesOnSecrets,
   passwordsIn,
   takingRandomText,
+  type UsedValue,
 } from "./credentials.ts";
+import { isForOtherHost } from "./hosts.ts";
 import { type Entry, entriesOf, placeOf } from "./outline.ts";
 import { type Prober, readingsOf } from "./prober.ts";
 import { isReference, isUnset, type Leaf, likeliest, scalarsOf } from "./value-paths.ts";
 
 const hashCall = /\b(?:sha\d+sum|bcrypt|htpasswd)\b/;
-
-interface Default {
-  readonly leaf: Leaf;
-  readonly text: string;
-  readonly places: readonly Entry[];
-}
 
 /** @param isInUse whether instances may already run with these defaults */
 export async function warnOfSharedDefaults(prober: Prober, isInUse: boolean): Promise<string[]> {
@@ -32,11 +29,18 @@ export async function warnOfSharedDefaults(prober: Prober, isInUse: boolean): Pr
   );
   const constants = constantsAmong(entries, prober);
   const found = await findDefaults(prober, entries, constants);
-  const explained = new Set(found.flatMap(({ places }) => places.map(placeOf)));
-  const builtIn = constants.filter((entry) => !explained.has(placeOf(entry)) && loginsIn(entry).length > 0);
+  const builtIn = constants.map((entry) => withoutValues(entry, found)).filter((entry) => loginsIn(entry).length > 0);
   const credentials = found.filter(({ leaf, text, places }) => isCredential(leaf, places) || holdsCredential(text));
   // Whatever keeps a copy of a password could no longer log in.
-  const copies = [...builtIn.flatMap(loginsIn), ...found.flatMap(({ text }) => text.split("\n").flatMap(passwordsIn))];
+  const copies = [
+    ...builtIn.flatMap(loginsIn),
+    ...found.flatMap(({ text }) =>
+      text
+        .split("\n")
+        .filter((line) => !isComment(line))
+        .flatMap(passwordsIn),
+    ),
+  ];
   const plain = credentials.filter(
     ({ leaf, text, places }) =>
       !/\n|:\/\//.test(text.trim()) &&
@@ -44,6 +48,7 @@ export async function warnOfSharedDefaults(prober: Prober, isInUse: boolean): Pr
       !holdsCredential(text) &&
       !looksEncoded(text) &&
       !copies.includes(text) &&
+      !isForOtherHost(leaf, prober) &&
       !asksForForm(prober.chart, leaf, places),
   );
   const accepted = await takingRandomText(
@@ -51,10 +56,11 @@ export async function warnOfSharedDefaults(prober: Prober, isInUse: boolean): Pr
     plain.map(({ leaf }) => leaf),
   );
   const passwords = plain.filter(({ leaf }) => accepted.includes(leaf));
-  const pathsOf = (some: readonly Default[]): string[] => some.map(({ leaf }) => leaf.path);
+  const pathsOf = (some: readonly UsedValue[]): string[] => some.map(({ leaf }) => leaf.path);
   const pairs = [...groupBy(credentials, ({ text }) => text).values()]
     .filter((alike) => alike.length > 1 && alike.some((each) => passwords.includes(each)))
     .map((alike) => ` These are equal now, and must stay so if they are one login: ${pathsOf(alike).join(", ")}.`);
+  const notes = notesOnSecrets(passwords).map((note) => ` ${note}`);
   const caution = isInUse
     ? " A running instance may have stored the default with its data, where a new value does not change it."
     : "";
@@ -62,13 +68,13 @@ export async function warnOfSharedDefaults(prober: Prober, isInUse: boolean): Pr
     ...warningAbout(
       "it has default passwords",
       pathsOf(passwords),
-      `Every instance would share them, so pass secret() for each.${pairs.join("")}${caution}`,
+      `Every instance would share them, so pass secret() for each.${[...notes, ...pairs].join("")}${caution}`,
       Number.POSITIVE_INFINITY,
     ),
     ...warningAbout(
       "every instance would share these credentials",
       [...pathsOf(credentials.filter((each) => !passwords.includes(each))), ...builtIn.map(placeOf)],
-      "Random text may not work there, because each has a form of its own or must match something else.",
+      "Random text may not work there, because each has a form of its own or must match something else, such as another system.",
       Number.POSITIVE_INFINITY,
     ),
     ...warningAbout(
@@ -84,7 +90,7 @@ async function findDefaults(
   prober: Prober,
   entries: readonly Entry[],
   constants: readonly Entry[],
-): Promise<Default[]> {
+): Promise<UsedValue[]> {
   const declared = declaredDefaults(prober, entries);
   // A template may have a fallback for an unset value, as in `.Values.password | default "admin"`.
   const unset = prober.leaves.filter((leaf) => isUnset(leaf) && !isReference(leaf));
@@ -137,17 +143,49 @@ function declaredDefaults(prober: Prober, entries: readonly Entry[]): Leaf[] {
   });
 }
 
-/** The single lines that may be credentials, and are neither random nor the author's. */
+/** The lines that may be credentials, and are neither random nor the author's. */
 function constantsAmong(entries: readonly Entry[], prober: Prober): Entry[] {
-  return entries.filter((entry) => {
+  return entries.flatMap((entry) => {
+    if (entry.lines.length > 1) return constantsInFile(entry, prober);
     const logins = loginsIn(entry);
     const texts = logins.length === 0 && isSecret(entry) && !isHarmless(keyOf(entry)) ? entry.lines : logins;
-    return (
-      entry.lines.length === 1 &&
-      texts.some((text) => !isPlainSetting(text) && !isOwnText(text, prober)) &&
-      !prober.baseline.isRandom(entry)
-    );
+    const isCharts = texts.some((text) => !isPlainSetting(text) && !isOwnText(text, prober));
+    return isCharts && !prober.baseline.isRandom(entry) ? entry : [];
   });
+}
+
+/** The file with its other lines blanked, or nothing if no line has a literal password. */
+function constantsInFile(file: Entry, prober: Prober): Entry[] {
+  const lasting = new Set(prober.baseline.repeated.get(file.object)?.get(file.field));
+  const isGiven = (line: string): boolean =>
+    scalarsOf(prober.given).some(({ value }) => String(value).includes(line.trim()));
+  // Brackets show code or a template, which reads the password from elsewhere.
+  const isLiteral = (text: string): boolean => !/[()[{]/.test(text) && !isOwnText(text, prober);
+  const lines = file.lines.map((line) =>
+    lasting.has(line) && !isComment(line) && passwordsIn(line).some(isLiteral) && !isGiven(line) ? line : "",
+  );
+  return lines.some(Boolean) ? [{ ...file, lines }] : [];
+}
+
+/** Blanks the lines that these values fill. A value accounts for one line for each of its marks, so that a literal copy stays. */
+function withoutValues(entry: Entry, values: readonly UsedValue[]): Entry {
+  let lines = entry.lines;
+  for (const { text, places } of values) {
+    const place = places.find((each) => placeOf(each) === placeOf(entry));
+    if (place === undefined) continue;
+    let marks = place.lines.length;
+    const hasText = (line: string): boolean =>
+      passwordsIn(line)
+        .flatMap(readingsOf)
+        .some((part) => text.includes(part));
+    const isFilled = (line: string): boolean => text.includes(line.trim()) || (hasText(line) && marks-- > 0);
+    lines = lines.length === 1 ? [] : lines.map((line) => (isFilled(line) ? "" : line));
+  }
+  return { ...entry, lines };
+}
+
+function isComment(line: string): boolean {
+  return /^\s*(?:[#;]|\/[/*]|-- |<!--)/.test(line);
 }
 
 function isOwnText(text: string, { given }: Prober): boolean {
@@ -164,7 +202,7 @@ function loginsIn(entry: Entry): readonly string[] {
 function holdsCredential(text: string): boolean {
   return (
     /PRIVATE KEY-----|\$(?:2[aby]|apr1|argon2\w+|[56])\$/.test(text) ||
-    text.split("\n").some((line) => !/^\s*#|\{\{/.test(line) && passwordsIn(line).length > 0)
+    text.split("\n").some((line) => !isComment(line) && !line.includes("{{") && passwordsIn(line).length > 0)
   );
 }
 
@@ -172,7 +210,7 @@ function isSecret({ object, field }: Entry): boolean {
   return object.startsWith("Secret/") && field.startsWith("data.");
 }
 
-function mayBeCredential({ leaf, text, places }: Default): boolean {
+function mayBeCredential({ leaf, text, places }: UsedValue): boolean {
   return (
     !/\n|:\/\//.test(text.trim()) &&
     !isHarmless(leaf.path) &&
@@ -181,5 +219,5 @@ function mayBeCredential({ leaf, text, places }: Default): boolean {
 }
 
 function isHarmless(name: string): boolean {
-  return isHarmlessKey(name) || isNameKey(name);
+  return isHarmlessKey(name) || isNameKey(name) || /mail(?:_?address)?$/i.test(name);
 }
