@@ -21,7 +21,7 @@ test("the plan names the changes and the defaults that stay, and --dry-run chang
     const body = `${configMap("name", `"${port}"`)} new ApiObject(chart, "route", ${JSON.stringify(route)});`;
     return module(
       "Site",
-      { port: { type: "integer", default: port } },
+      { port: { type: "integer", default: port }, variable: { "x-slipway-kubernetes-type": "core.v1.EnvVar" } },
       body,
       'creates: ["configmaps", "ingresses.networking.k8s.io"],',
     );
@@ -32,6 +32,7 @@ test("the plan names the changes and the defaults that stay, and --dry-run chang
   await publish("site", site(80, "other"));
   const plan = await run(0, "kinds", "undo", "Site", "--dry-run");
   expect(plan).toContain('data.value: "80" → "8080"');
+  expect(plan).not.toContain("spec.variable");
   expect(plan).toMatch(/Not taken back\n.*default of spec.port goes from 8080 to 80\n.*without spec.ingressClassName/);
   expect(await run(0, "kinds", "status", "Site")).not.toMatch(/withdrawn/i);
 });

@@ -25,7 +25,9 @@ const simple: Readonly<Record<string, JsonObject>> = {
   RawExtension: open,
 };
 
-export async function withKubernetesTypes(description: Description): Promise<Description> {
+export async function withKubernetesTypes<Given extends Pick<Description, "schemas" | "problems">>(
+  description: Given,
+): Promise<Given> {
   if (!JSON.stringify(description.schemas).includes(KUBERNETES_TYPE)) return description;
   const texts = await loadDescriptions();
   const problems = [...description.problems];

@@ -104,7 +104,9 @@ async function findSchemaChanges(
   const revision = stored && readRevision(stored);
   const earlier = revision && (await renderer.specSchema?.(revision.name, revision.code));
   if (typeof earlier !== "object") return [];
-  return describeSchemaChanges("spec", convertSchema(earlier, "spec").schema, definition.spec.schema.spec);
+  const { withKubernetesTypes } = await import("../../author/expand-kubernetes-types.ts");
+  const { schemas } = await withKubernetesTypes({ schemas: { spec: earlier }, problems: [] });
+  return describeSchemaChanges("spec", convertSchema(schemas.spec, "spec").schema, definition.spec.schema.spec);
 }
 
 /** Admission gives an object the default class when it is created, and never again. */
