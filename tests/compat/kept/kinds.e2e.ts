@@ -76,7 +76,11 @@ describe.for(releasesWithKinds)("%s", { timeout: 900_000 }, (commit) => {
     const { cwd, kubectl, slipway, upgrade } = await startRelease(commit);
     const run = (command: string, n: string, ...flags: string[]) => {
       const settings = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" }, data: { n } };
-      writeFiles(cwd, { "settings.json": settings });
+      // Each run shifts the items of a list without keys, and a saved plan has a digest of how they were compared.
+      const resources = ["pods", "secrets", "services"].slice(-Number(n));
+      const rules = resources.map((name) => ({ apiGroups: [""], resources: [name], verbs: ["get"] }));
+      const role = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", metadata: { name: "reader" }, rules };
+      writeFiles(cwd, { "settings.json": { apiVersion: "v1", kind: "List", items: [settings, role] } });
       return slipway(command, "settings.json", "--set=settings", ...flags);
     };
     const setting = () => kubectl("get configmap settings -ojsonpath={.data.n}");

@@ -4,8 +4,14 @@ import { withoutRelease } from "@slipway/objects/internal";
 import { diffWithoutPasswords } from "@slipway/objects/secrets";
 
 /** The differences between two states of an object, as far as an apply of `body` can cause them. Data and spec come first. */
-export function compareStates(live: KubernetesObject, next: KubernetesObject, body: KubernetesObject): Difference[] {
-  return diffWithoutPasswords(comparable(live, body), comparable(next, body)).sort((a, b) => rankOf(a) - rankOf(b));
+export function compareStates(
+  live: KubernetesObject,
+  next: KubernetesObject,
+  body: KubernetesObject,
+  alignsLists = false,
+): Difference[] {
+  const differences = diffWithoutPasswords(comparable(live, body), comparable(next, body), alignsLists);
+  return differences.sort((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** Whether a difference is only in the object's own metadata, and so changes nothing that runs. */

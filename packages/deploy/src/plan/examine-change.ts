@@ -108,7 +108,7 @@ export async function examineChange(
   }
   if ("action" in outcome) return outcome;
   const { next, removes } = outcome;
-  const differences = compareStates(live, next, body);
+  const differences = compareStates(live, next, body, context.alignsLists);
   const hasMoved = next.metadata.resourceVersion !== live.metadata.resourceVersion;
   if (hasMoved && differences.length > 0 && triesLeft > 0) return startOver();
   const claims = await examineClaims(target, next, context);

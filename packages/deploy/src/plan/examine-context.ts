@@ -35,6 +35,8 @@ export interface ExamineContext {
   readonly countsAsMarked?: boolean | undefined;
   /** Whether only that mark can consent to a recreation, so that one which it would not allow is blocked. @default false */
   readonly hasOnlyMarks?: boolean | undefined;
+  /** Whether differences leave out the items that have only shifted. A set cannot, because saved plans have digests by position. */
+  readonly alignsLists?: boolean;
   /** Whether to recreate the object even if it could stay. @default never */
   readonly recreates?: ((target: Target) => boolean) | undefined;
   readonly policyOf: (conflict: Conflict, target: Target) => ConflictPolicy;

@@ -83,7 +83,14 @@ export async function examineRecreation(
     (entry) => entry.operation === "Apply" || entry.manager.startsWith("kubectl"),
   );
   const next = predict(live, body, { fresh, replaced: lost });
-  return { action: "recreate", target, live, fields, consented, differences: compareStates(live, next, body) };
+  return {
+    action: "recreate",
+    target,
+    live,
+    fields,
+    consented,
+    differences: compareStates(live, next, body, context.alignsLists),
+  };
 }
 
 /** Names the immutable fields with both values. The server names no values, and of a StatefulSet not even the field. */

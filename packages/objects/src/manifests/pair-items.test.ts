@@ -12,5 +12,5 @@ test.for<[string, string, string[]]>([
   ["aab", "xab", ['rules[0].id: "a" → "x"']],
   ["ab", "ba", ['rules[0].id: "a" → "b"', 'rules[1].id: "b" → "a"']],
 ])("a plan aligns the items %s with %s", ([before, after, lines]) => {
-  expect(diffWithoutPasswords(list(before), list(after)).map(formatDifference)).toEqual(lines);
+  expect(diffWithoutPasswords(list(before), list(after), true).map(formatDifference)).toEqual(lines);
 });

@@ -2,7 +2,7 @@
 import { textAt } from "../json/fields.ts";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../json/json.ts";
 import { type Difference, diffPairing } from "../manifests/diff.ts";
-import { pairAroundEqualItems } from "../manifests/pair-items.ts";
+import { pairAroundEqualItems, pairByPosition } from "../manifests/pair-items.ts";
 import { parseApiVersion } from "../meta/gvk.ts";
 import { builtInScope } from "../meta/scope.ts";
 import { lastAppliedAnnotation, MASK, MASK_AFTER, MASK_BEFORE } from "./mask.ts";
@@ -49,14 +49,19 @@ export function maskPasswordsInText(text: string): string {
   return replaceInText(text, () => MASK);
 }
 
-/** Like `diffObjects`, for people. A changed password is shown without its values, and a shifted item not at all. */
-export function diffWithoutPasswords(before: JsonObject, after: JsonObject): Difference[] {
+/**
+ * Like `diffObjects`. A changed password is a difference, but its values are not shown.
+ *
+ * @param alignsLists whether an item that has only shifted in a list without keys is left out
+ */
+export function diffWithoutPasswords(before: JsonObject, after: JsonObject, alignsLists = false): Difference[] {
   const numbers = new Map<unknown, number>();
   const number: Hide = (password) => {
     if (!numbers.has(password)) numbers.set(password, numbers.size);
     return `\0${numbers.get(password)}\0`;
   };
-  const differences = diffPairing(pairAroundEqualItems, maskPasswords(before, number), maskPasswords(after, number));
+  const pair = alignsLists ? pairAroundEqualItems : pairByPosition;
+  const differences = diffPairing(pair, maskPasswords(before, number), maskPasswords(after, number));
   if (numbers.size === 0) return differences;
   return differences.map((difference) => {
     if (difference.change === "reordered") return difference;

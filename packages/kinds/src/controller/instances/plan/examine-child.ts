@@ -131,6 +131,7 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
     claimRightsAdvice,
     mayRecreate: () => false,
     hasOnlyMarks: true,
+    alignsLists: true,
     countsAsMarked: isReplaceable(target.ref) && (direction !== "forward" || runsAtEveryUpgrade(target, context)),
     recreates: () => isDueAgain(target, present, context),
     policyOf: (conflict) => {
