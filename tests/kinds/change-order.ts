@@ -12,7 +12,8 @@ const refused = "False ApplyFailed, stalled";
 const migration = hookOn("pre-upgrade");
 const smokeTest = hookOn("post-upgrade", "waits");
 const overLimit = { resources: { requests: { memory: "256Mi" }, limits: { memory: "128Mi" } } };
-const privileged = { securityContext: { privileged: true } };
+/** A server without `--allow-privileged` would refuse `privileged` before Pod Security sees it. */
+const privileged = { securityContext: { capabilities: { add: ["SYS_ADMIN"] } } };
 const service = (name: string) => ({
   apiVersion: "v1",
   kind: "Service",
