@@ -18,9 +18,9 @@ function revise(file: string, from: string, to: string): void {
   folder.write(file, source.replace(from, to));
 }
 
-/** A pod's name is left to chance, and a line of the README that ends in ` ...` goes on in the output. */
+/** A line of the README that ends in ` ...` goes on in the output. */
 function isShown(printed: string, output: string): boolean {
-  const tidy = (text: string) => text.replaceAll(/\bblog-\w{6,10}-\w{5}\b/g, "POD").replaceAll(/ +/g, " ");
+  const tidy = (text: string) => text.replaceAll(/ +/g, " ");
   const starts = tidy(printed).match(/^.+ (?=\.\.\.$)/gm) ?? [];
   const shorten = (line: string) => {
     const start = starts.find((each) => line.startsWith(each));
@@ -52,30 +52,39 @@ test.skipIf(namedContext)("the README's run and its module work on real pods", {
   revise("kinds/web-app.ts", "minReadySeconds: 30", "minReadySeconds: 5, progressDeadlineSeconds: 60");
   await pass("slipway apply kinds --env production --yes");
   for (const [namespace, name] of Object.entries(tenants)) {
-    const spec = { image: images.web, migrate: ["true"], restricted: true };
+    const migrate = ["sh", "-c", 'psql "$DATABASE_URL" -c "create table if not exists rows (row text)"'];
+    const spec = { image: images.ledger, migrate, verifyPath: "/cgi-bin/count", restricted: true };
     await cluster.run(["create", "namespace", namespace]);
     await create({ apiVersion: "platform.example/v1", kind: "Site", metadata: { namespace, name }, spec });
   }
   await awaitReady("sites");
-  const running = () =>
-    cluster.run(["get", "pods", "-A", "-lapp.kubernetes.io/name", "--field-selector=status.phase=Running", "-oname"]);
-  const pods = await running();
-  expect(pods).toMatch(/blog-db-0.*shop-db-0.*wiki-db-0/s);
+  const answering = async () => {
+    const names: string[] = [];
+    for (const [namespace, name] of Object.entries(tenants)) {
+      const address = await cluster.run(["get", "service", name, "-n", namespace, "-ojsonpath={.spec.clusterIP}"]);
+      const request = ["busybox", "wget", "-Y", "off", "-qO-", `http://${address}/cgi-bin/count`];
+      const answer = await cluster.node.run(request).catch(String);
+      if (answer === "0\n") names.push(name);
+    }
+    return names;
+  };
+  await expect.poll(answering).toEqual(["blog", "shop", "wiki"]);
 
-  revise("kinds/database.ts", 'concurrencyPolicy: "Forbid"', 'concurrencyPolicy: "Replace"');
-  const tracing = '{ name: "TRACING", valueFrom: { secretKeyRef: { name: "tracing", key: "url" } } }';
-  revise("kinds/web-app.ts", "ports: [{", `env: [${tracing}], ports: [{`);
+  revise("kinds/web-app.ts", "ports: [{", 'env: withVariable("PGSSLMODE", "require", spec.env), ports: [{');
   const refusals: boolean[] = [];
   for (const step of firstBlockOf(readme, "console").split(/^\$ /m).slice(1)) {
     const [command = "", ...printed] = step.replaceAll("\\\n", "").split("\n");
     const { isRefused, output } = await run(command);
     expect.soft(isShown(printed.join("\n"), output), output).toBe(true);
     refusals.push(isRefused);
+    if (!isRefused) continue;
+    await awaitReady("sites");
+    expect(await answering()).toEqual(["shop", "wiki"]);
   }
-  expect(refusals).toEqual([false, true, false]);
-  expect(await running()).toBe(pods);
+  expect(refusals).toEqual([true, false]);
+  await expect.poll(answering).toEqual(["blog", "shop", "wiki"]);
   const changed = "-ojsonpath={.items[?(@.metadata.generation>1)].metadata.name}";
-  expect(await cluster.run(["get", "cronjobs,deployments,statefulsets", "-A", changed])).toBe("blog-db blog");
+  expect(await cluster.run(["get", "cronjobs,deployments,statefulsets", "-A", changed])).toBe("blog");
 
   folder.write("web-app.ts", firstBlockOf(readme, "ts"));
   await pass(`slipway apply web-app.ts --context ${context} --set readme --yes`);
