@@ -122,6 +122,7 @@ const ci: readonly Row[] = [
     minutes: 6,
     files: [...kinds, ...without([...embeddedDeletions, ...plantedFaults])],
     args: [`--shard=${part}/2`],
+    needs: ["clients" as const],
   })),
   { name: "acceptance", minutes: 3, files: embeddedAcceptance, waits: true },
   { name: "charts", minutes: 3.5, files: charts, ...built },

@@ -199,7 +199,7 @@ ${wrong.map((each) => `// @ts-expect-error\n{ ${each} },\n`).join("")}];`,
     expect(readFileSync(calls, "utf8")).toBe("locate\n");
   });
 
-  test("publishing names the unrestricted strings that reach the chart, and a lost patch", async () => {
+  test("publishing names the unrestricted strings that reach the chart, a lost patch, and gaps in creates", async () => {
     const module = folder.kind(
       "warned.ts",
       `apiVersion: "test.example/v1", creates: ["configmaps"],
@@ -216,6 +216,8 @@ class Lossy extends ApiObject { static GVK = { apiVersion: "v1", kind: "ConfigMa
     expect(warn.mock.calls.flat()).toEqual([
       expect.stringMatching(/^warned\.ts:\d+: ConfigMap: a JSON patch is lost at \/extra\./),
       expect.stringContaining("the chart web-shop-1.0.0 gets unrestricted text from spec.free, spec.late[], so"),
+      expect.stringContaining('Add "roles.rbac.authorization.k8s.io" to creates.'),
+      expect.stringContaining('Add "secrets" to creates.'),
     ]);
   });
 

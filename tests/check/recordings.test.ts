@@ -70,6 +70,7 @@ const beyondTheObject: readonly (readonly [reason: string, message: RegExp])[] =
   ["admin access depends on a label of the namespace", /^ResourceClaim.*label on the containing namespace$/],
   ["components write Events, not people", /^Event /],
   ["expressions of policies are compiled by the cluster", /[eE]xpression: Invalid value/],
+  ["a feature gate of Kubernetes 1.37 allows it", /^StatefulSet.* spec\.updateStrategy: .*"Type":"Recreate"/],
   ["the size counts as it is sent", /^ConfigMap .*Too long/],
 ];
 
