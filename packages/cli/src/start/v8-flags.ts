@@ -3,8 +3,8 @@ const { getHeapSpaceStatistics, setFlagsFromString } = process.getBuiltinModule(
 /** The time by which a server has finished starting. */
 const startMs = 2_000;
 
-/** The heap of a controller with some 2,000 instances. */
-const largeHeapBytes = 70e6;
+/** The heap of a controller with some 2,000 instances, with the garbage of a rollout. */
+const largeHeapBytes = 90e6;
 
 /** Both halves of a young generation in which most of what a request allocates dies. */
 const smallYoungBytes = 8e6;
