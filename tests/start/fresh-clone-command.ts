@@ -22,6 +22,9 @@ export async function main([version = nodeVersions.newest]: readonly string[]): 
     const env = {
       ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(npm|XDG|SLIPWAY)_/.test(name))),
       HOME: home,
+      // This Node's OpenSSL would look for its files where it was unpacked.
+      OPENSSL_CONF: join(home, "node/ssl/openssl.cnf"),
+      SSL_CERT_FILE: process.env.SSL_CERT_FILE ?? join(home, "node/ssl/cacert.pem"),
       PATH: [join(home, "node/bin"), "/usr/bin", "/bin"].join(delimiter),
       npm_config_registry: (await runProgram("npm", ["config", "get", "registry"])).trim(),
       npm_config_update_notifier: "false",
