@@ -1,6 +1,6 @@
 /** Reads linked kinds with a user's rights, so that a command can see their trees. */
 import { hasReason } from "@slipway/controller";
-import type { KubeClient } from "@slipway/objects";
+import { type KubeClient, type KubernetesObject, objectsAt } from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
 import { statusOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
@@ -30,8 +30,16 @@ export async function readInstances(
 ): Promise<readonly RolloutInstance[]> {
   if (definition === undefined || statusOf(definition).revision === undefined) return [];
   const { group, version, kind } = definition.spec;
-  const listed = await client.list({ group, version, kind }, { signal }).catch(unlessUnreadable);
+  const listed = await client.list({ group, version, kind }, { signal, reduce }).catch(unlessUnreadable);
   return listed?.items.map(rolloutInstanceOf) ?? [];
+}
+
+/** No command asks who manages the fields of the status. A list that is reduced is also read in pages. */
+function reduce(instance: KubernetesObject): KubernetesObject {
+  const managedFields = objectsAt(instance, "metadata", "managedFields").map((entry) =>
+    entry.subresource === "status" ? { ...entry, fieldsV1: {} } : entry,
+  );
+  return { ...instance, metadata: { ...instance.metadata, managedFields } };
 }
 
 export function unlessUnreadable(error: unknown): undefined {
