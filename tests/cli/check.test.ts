@@ -48,7 +48,7 @@ test("valid input passes, and the summary names the version", async () => {
   const files = { "m/a.yaml": `${settings}---\n${web("", "envFrom: [{configMapRef: {name: cfg}}]")}` };
   expect(await check("m --strict", files)).toEqual({
     code: 0,
-    out: "2 objects checked against Kubernetes 1.36: 0 errors, 0 warnings\n",
+    out: "2 objects checked against Kubernetes 1.36 with the additions of 1.37: 0 errors, 0 warnings\n",
     err: "",
   });
 });

@@ -51,7 +51,7 @@ async function check(input: readonly string[], flags: CheckFlags, host: CliHost)
     schemas,
   });
   const { objects, diagnostics } = report;
-  const checked = `${counted(objects, "object")} checked against ${kubernetesRelease}`;
+  const checked = `${counted(objects, "object")} checked against ${kubernetesRelease} with the additions of ${nextKubernetesVersion}`;
   host.stdout.write(output === "text" ? formatDiagnostics(diagnostics, checked) : formatData(report, output));
   const failures = diagnostics.filter(
     ({ severity, code }) => severity === "error" || (strict === true && !allow.includes(code)),
