@@ -1,7 +1,7 @@
 import { type KindDefinition, previewKind } from "@slipway/kinds/controller";
 import type { KubeClient } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { patience } from "./platform.ts";
+import { patience, stateOf } from "./platform.ts";
 import { embedded, usePlatform } from "./sites.ts";
 
 const platform = usePlatform(embedded);
@@ -30,6 +30,20 @@ test("a kind that is not served yet has no instances, unless the controller has 
   await kind.ready({ hasPods: false });
   await expect.poll(() => preview().then(() => "", String), patience).toContain("no such kind");
 });
+
+test.each(["child", "lookup"])(
+  "a %s of a kind that is not served shows in the plan, and reaches one instance",
+  async (use) => {
+    const { admin, renderer } = platform();
+    const kind = await platform().publish("unserved");
+    await Promise.all(["a", "b", "c"].map((name) => kind.ready({}, name)));
+    const settings = { config: { use }, rollout: { progressDeadlineSeconds: 1 } };
+    const { moving } = await previewKind(kind.with(settings) as KindDefinition, admin, renderer);
+    expect(moving.map(({ waits }) => waits)).toEqual(Array(3).fill(expect.stringContaining("does not serve")));
+    await kind.reach(await kind.republish(settings), "False RolloutStopped, stalled", "does not serve");
+    expect((await kind.list(kind.kind)).filter((each) => stateOf(each) === "True Ready")).toHaveLength(2);
+  },
+);
 
 test("a preview leaves out an instance whose deletion begins after the list", async () => {
   const { admin, renderer } = platform();

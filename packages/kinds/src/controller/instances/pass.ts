@@ -145,6 +145,9 @@ async function renderAndApply(
     const rendered = kept?.rendered ?? (await renderInstance(request, kind));
     if ("state" in rendered && "dropped" in rendered)
       return { findings: [{ reason: "RightDropped", message: rendered.message }], secrets };
+    // A render gives no result without failing only if it looks up a resource that is not served.
+    if ("state" in rendered && rendered.state !== "stalled")
+      return { findings: [{ reason: "KindNotServed", message: rendered.message }], secrets };
     if ("state" in rendered) return { findings: [findingOf(rendered)], secrets };
     if (await inheritRecord(instance, rendered.children, kind)) return undefined; // its write causes another pass
     const reclaimed = reclaims ? await reclaimChildren(parent, rendered.children, kind) : [];

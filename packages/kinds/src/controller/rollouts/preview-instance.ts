@@ -67,7 +67,10 @@ async function preview(
   const { parent, secrets } = request;
   const instance = formatKey(parent.object.metadata);
   const rendering = await renderContext(request, kind, { reader });
-  if ("state" in rendering) return rendering.state === "stalled" ? rendering : { instance, changes: [] };
+  if ("state" in rendering)
+    return rendering.state === "stalled"
+      ? rendering
+      : { instance, changes: [], waits: secrets.mask(rendering.message) };
   const asker = above?.askerBelow(rendering.cause) ?? askerOf(rendering.cause);
   const context = { ...rendering, onRead: undefined, preview: { asker } };
   const mayAdopt = (live: KubernetesObject): boolean => isMarkedFor(live, parent) || above?.handsDown(live) === true;
@@ -108,6 +111,7 @@ async function preview(
   const changes = [...own, ...nested.changes];
   const requests = sumRequests([...(await findRequests(plan, context)), ...nested.requests]);
   const maskedNames = maskNames([...changes.filter(({ action }) => action !== "generate"), ...allHooks], secrets);
+  const waits = context.rendered.needs ?? context.rendered.unserved;
   return {
     instance,
     changes,
@@ -125,7 +129,7 @@ async function preview(
     ...withData([...consequences, ...absent, ...nested.consequences]),
     ...(allHooks.length > 0 && { hooks: allHooks, newHooks: await findNewHookNames(hooks, plan, context) }),
     ...(warnings.length > 0 && { warnings }),
-    ...(context.rendered.needs !== undefined && { waits: secrets.mask(context.rendered.needs) }),
+    ...(waits !== undefined && { waits: secrets.mask(waits) }),
   };
 }
 

@@ -20,7 +20,7 @@ export interface InstancePreview {
   readonly failure?: { readonly reason: string; readonly message: string; readonly isNew: boolean } | undefined;
   /** Present if a right to read was missing, so that nothing else is known. */
   readonly unrendered?: { readonly uid: string } | undefined;
-  /** What `need` lacks. The changes are then only those that can be made without it. */
+  /** What `need` lacks, or a kind that the cluster does not serve. The changes are then only those that can be made without it. */
   readonly waits?: string | undefined;
   /** Risks that no wave can see, such as pods that keep old values. @default none */
   readonly warnings?: readonly string[] | undefined;
