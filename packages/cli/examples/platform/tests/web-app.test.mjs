@@ -58,6 +58,21 @@ test("the environment annotates the Ingress, or replaces it with a route to its 
   assert.equal(status.url, "https://shop.example.com");
 });
 
+test("a route is ready only once its Gateway has accepted its present spec", async () => {
+  const spec = { image, host: "shop.example.com" };
+  const config = { gateway: { name: "public", namespace: "gateways" } };
+  const route = (await render("web-app.ts", spec, { config })).child("HTTPRoute");
+  const waitWith = async (...conditions) => {
+    const live = { ...route, metadata: { ...route.metadata, generation: 2 }, status: { parents: [{ conditions }] } };
+    return (await render("web-app.ts", spec, { config, observed: [live] })).waiting?.join();
+  };
+  const accepted = { type: "Accepted", status: "True", observedGeneration: 2 };
+  assert.equal(await waitWith(accepted), undefined);
+  assert.match(await waitWith(), /gateways\/public does not serve it: check that it exists/);
+  assert.match(await waitWith({ ...accepted, observedGeneration: 1 }), /check that it exists/);
+  assert.match(await waitWith(accepted, { type: "ResolvedRefs", status: "False", message: "no port" }), /no port/);
+});
+
 test("an autoscaler has a request for CPU to go by, even if the tenant sets only memory", async () => {
   const { child } = await render("web-app.ts", { image, maxReplicas: 5, resources: { limits: { memory: "32Mi" } } });
   assert.equal(child("HorizontalPodAutoscaler").spec.maxReplicas, 5);

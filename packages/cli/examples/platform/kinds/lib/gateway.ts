@@ -1,4 +1,5 @@
 import { ApiObject, type Chart } from "slipway/core";
+import { readyWhen } from "slipway/kinds";
 import * as z from "zod";
 
 /** The Gateway has the certificates, and must allow routes from the tenants' namespaces. `sectionName` picks one of its listeners. */
@@ -9,6 +10,8 @@ export const gatewayConfig = z.object({
   scheme: z.enum(["http", "https"]).default("https"),
 });
 
+type Condition = { type: string; status: string; message: string; observedGeneration?: number };
+
 /** Leads a host from the Gateway to the Service of the route's own name. */
 export function httpRoute(
   chart: Chart,
@@ -16,7 +19,7 @@ export function httpRoute(
   host: string,
   { name, namespace, sectionName }: z.infer<typeof gatewayConfig>,
 ): ApiObject {
-  return new ApiObject(chart, "route", {
+  const route = new ApiObject(chart, "route", {
     apiVersion: "gateway.networking.k8s.io/v1",
     kind: "HTTPRoute",
     metadata,
@@ -26,4 +29,18 @@ export function httpRoute(
       rules: [{ backendRefs: [{ name: metadata.name, port: 80 }] }],
     },
   });
+  // A route to a Gateway that does not exist gets no status, and silence would pass for readiness.
+  readyWhen(route, (live) => {
+    const parents: { conditions: Condition[] }[] = live.status?.parents ?? [];
+    const { generation } = live.metadata;
+    const verdicts = parents
+      .flatMap(({ conditions }) => conditions)
+      .filter(({ type }) => type === "Accepted" || type === "ResolvedRefs")
+      .filter(({ observedGeneration = generation }) => observedGeneration === generation);
+    const refusal = verdicts.find(({ status }) => status !== "True");
+    if (refusal === undefined && verdicts.some(({ type }) => type === "Accepted")) return true;
+    const cause = refusal?.message ?? "check that it exists, and that its controller runs";
+    return `the Gateway ${namespace}/${name} does not serve it: ${cause}`;
+  });
+  return route;
 }
