@@ -45,7 +45,7 @@ test.skipIf(!isOnPath("curl")).each<[string, string, Answer | undefined, RegExp]
   ["an error", "/orders", proxy, /answers 503, and .* answers 503/],
   ["endless redirects", "/loop", proxy, /redirects without end/],
   ["a proxy that denies all", "/", () => [403], /answers 403, although/],
-  ["a proxy without the route", "/", () => unrouted, /answers 404, although .* answers 200/],
+  ["a proxy without the route", "/", () => unrouted, /answers 404, although .* answers 200(?!.*verifyPublicAddress)/s],
   ["a proxy with only the front page", "/", ({ url }) => (url === "/" ? [200] : unrouted), /pages below it/],
   ["an address out of reach", "/", () => undefined, /gives no answer.*verifyPublicAddress: false/s],
 ])("%s (needs curl)", async (_, VERIFY_PATH, front, expected) => {

@@ -33,8 +33,11 @@ for _ in 1 2 3 4 5; do
   [ "$status" != 404 ] || fail "$inner. If the application has no such page, set spec.verifyPath."
   works || fail "${public:+$public, and }$inner."
   case ${public_status:-none}/$status in none/* | 40[13]/40[13] | 40[13]/3??) continue ;; esac
-  fail "$public, although $inner. Check the Ingress, its class, its certificate and DNS." \
-    "If this cluster's pods cannot reach its public addresses, add to the kinds' config: verifyPublicAddress: false"
+  fault="$public, although $inner. Check the Ingress or the route, its class or Gateway, its certificate and DNS."
+  # An address that answers is within reach, so turning the check off would only hide the fault.
+  [ "$public_status" = 000 ] || fail "$fault"
+  fail "$fault" \
+    "Only if this has never passed, because the cluster's pods cannot reach its public addresses, add to the kinds' config: verifyPublicAddress: false"
 done
 
 # The front page says nothing about the others. A page that no application has must not get the proxy's answer for an unknown host.
