@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import { main } from "@slipway/cli";
 import { type KindEvent, KindReloader } from "@slipway/dev";
-import { readInput } from "@slipway/inputs";
+import { readConfig, readInput } from "@slipway/inputs";
 import { memberAt } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { inputHostOf } from "../../packages/cli/src/input-host.ts";
@@ -41,6 +41,13 @@ test.for(["synth", "dev"])("%s blames a mistyped path, and not the config", asyn
 test("so do the commands that read an input", async () => {
   const reading = readInput(["kidns"], inputHostOf(streams(folder.path).host), { config: "staging.yaml" });
   await expect(reading).rejects.toThrow("kidns: no such kind module or folder");
+});
+
+test("a config with only comments sets nothing, and an empty file is refused", async () => {
+  const read = (text: string) => readConfig(folder.write("blank.yaml", text), { cwd: folder.path });
+  expect(await read("# domain: example.com\n")).toEqual({});
+  expect(await read("# staging\ndomain: a\n")).toEqual({ domain: "a" });
+  await expect(read("")).rejects.toThrow("no document");
 });
 
 test("dev keeps the running config while a saved one has a key that no kind declares", async () => {

@@ -55,8 +55,11 @@ export function refusePlugAndPlay(): void {
 
 export async function readConfig(path: string | undefined, { cwd }: Place): Promise<JsonObject | undefined> {
   if (path === undefined) return undefined;
-  const { readYaml } = await import("@slipway/objects/yaml");
-  const values = readYaml(readText(path, cwd), { source: path }) ?? {};
+  const { readYaml, readYamlDocuments } = await import("@slipway/objects/yaml");
+  const text = readText(path, cwd);
+  // A file with only comments sets nothing. One that is quite empty may be half saved, so it stays an error.
+  if (text.includes("#") && readYamlDocuments(text, { source: path }).length === 0) return {};
+  const values = readYaml(text, { source: path }) ?? {};
   if (isJsonObject(values)) return values;
   throw new SlipwayError(`${path}: expected a mapping, such as "domain: example.com".`, { code: "USAGE" });
 }
