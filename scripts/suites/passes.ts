@@ -2,28 +2,34 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { formatSkips, parseSkips } from "./skips.ts";
 import type { Suite } from "./suite.ts";
 
 interface Pass {
   readonly commit: string;
   readonly time: string;
+  /** The reason of each test that was skipped. */
+  readonly skips: readonly string[];
 }
 
-/** The folder has a file for each commit, with the time of the pass. */
+/** The folder has a file for each commit, with the time of the pass and then its skips. */
 function folderOf({ name }: Suite): string {
   return join(process.env.XDG_STATE_HOME || join(homedir(), ".local/state"), "slipway/passes", name);
 }
 
-export function recordPass(suite: Suite, commit: string, time: Date): void {
+export function recordPass(suite: Suite, commit: string, time: Date, skips: readonly string[] = []): void {
   mkdirSync(folderOf(suite), { recursive: true });
-  writeFileSync(join(folderOf(suite), commit), `${time.toISOString()}\n`);
+  writeFileSync(join(folderOf(suite), commit), `${[time.toISOString(), ...formatSkips(skips)].join("\n")}\n`);
 }
 
 /** The latest pass comes first. A damaged record is no pass. */
 export function readPasses(suite: Suite): Pass[] {
   const folder = folderOf(suite);
   return (existsSync(folder) ? readdirSync(folder) : [])
-    .map((commit) => ({ commit, time: readFileSync(join(folder, commit), "utf8").trim() }))
+    .map((commit) => {
+      const text = readFileSync(join(folder, commit), "utf8");
+      return { commit, time: text.split("\n")[0] ?? "", skips: parseSkips(text) };
+    })
     .filter(({ time }) => Date.parse(time) > 0)
     .sort((a, b) => Date.parse(b.time) - Date.parse(a.time));
 }

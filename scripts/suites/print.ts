@@ -22,11 +22,19 @@ export function printNames(title: string, suites: readonly { readonly name: stri
  * Prints what was skipped and the total, and returns the exit code. Only the last line has no indent, so that nobody mistakes a suite's counts for the total.
  *
  * @param unfinished the number of suites that had to pass, and have neither passed nor failed. Each counts as one failure.
+ * @param earlierSkips those of the suites that have passed in an earlier run, and so are not repeated.
  */
-export function printTotal(results: readonly Result[], unfinished: number): number {
-  const all: Counts[] = [...results.map(({ counts }) => counts), { passed: 0, failed: unfinished, skipped: 0 }];
+export function printTotal(
+  results: readonly Result[],
+  unfinished: number,
+  earlierSkips: readonly string[] = [],
+): number {
+  const all: Counts[] = [
+    ...results.map(({ counts }) => counts),
+    { passed: 0, failed: unfinished, skipped: earlierSkips.length },
+  ];
   const total = sumCounts(all);
-  for (const line of formatSkips(results.flatMap(({ skips }) => skips))) print(line);
+  for (const line of formatSkips([...earlierSkips, ...results.flatMap(({ skips }) => skips)])) print(line);
   process.stdout.write(`${formatCounts(total)}\n`);
   return total.failed === 0 ? 0 : 1;
 }

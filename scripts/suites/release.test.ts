@@ -82,6 +82,14 @@ test("an interrupted run goes on where it was, and another commit starts anew", 
   expect([runsOf("short"), runsOf("long")]).toEqual([2, 3]);
 });
 
+test("a run that goes on also counts the skips of the suites that have passed before", async () => {
+  const tier = [suite("earlier"), suite("later")];
+  recordPass(suite("earlier"), currentCommit(), new Date(), ["no data", "no data"]);
+  recordPass(suite("later"), "another", new Date(), ["no helm"]);
+  expect(await release(tier)).toBe(0);
+  expect(printed).toMatch(/\.\n {2}2 skipped: no data\n1 passed, 0 failed, 2 skipped\n$/);
+});
+
 test("a suite that fails or is skipped stays owed", async () => {
   const path = join(folder, "bin");
   mkdirSync(path);

@@ -3,7 +3,7 @@ import { SetupError } from "../setup.mjs";
 import { findChanged } from "./changed-suites.ts";
 import { currentCommit, isClean } from "./commit.ts";
 import { longestFirst } from "./lanes.ts";
-import { hasPassed } from "./passes.ts";
+import { hasPassed, readPasses } from "./passes.ts";
 import { print, printNames, printTotal } from "./print.ts";
 import { type Limits, runAndRecord } from "./run-and-record.ts";
 import type { Suite } from "./suite.ts";
@@ -18,11 +18,12 @@ export async function runRelease(tier: readonly Suite[], long: readonly Suite[],
   const findOwed = (): Suite[] => tier.filter((suite) => !hasPassed(suite, commit));
   const due = findOwed();
   if (due.length < tier.length) print(`${tier.length - due.length} of ${tier.length} suites have passed before.`);
+  const earlierSkips = tier.flatMap(readPasses).flatMap((pass) => (pass.commit === commit ? pass.skips : []));
   const results = await runAndRecord(longestFirst(due), limits, commit);
   const failed = results.filter(({ verdict }) => verdict === "failed").map(({ suite }) => suite);
   printRelease(tier, long, commit);
   printNames("failed", failed);
-  return printTotal(results, findOwed().length - failed.length);
+  return printTotal(results, findOwed().length - failed.length, earlierSkips);
 }
 
 /** Says what the tier still owes at a commit, and which long suites should run besides. */

@@ -19,7 +19,7 @@ export async function runAndRecord(suites: readonly Suite[], limits: Limits, com
       results.push(result);
       printResult(result);
       if (commit === undefined || result.verdict !== "passed") return;
-      if (currentCommit() === commit) recordPass(result.suite, commit, new Date());
+      if (currentCommit() === commit) recordPass(result.suite, commit, new Date(), result.skips);
       else print(`  not recorded: the working tree is no longer ${commit}`);
     },
   });

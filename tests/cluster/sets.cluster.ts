@@ -67,10 +67,7 @@ async function expectRoundTrip(input: string): Promise<void> {
   await expect.poll(everything, { timeout: 60_000 }).toEqual(before);
 }
 
-/** The two large sets take half a minute, so they only run with `SLIPWAY_SETS=all`. */
-const sets = ["ingress-nginx", ...(process.env.SLIPWAY_SETS === "all" ? ["argo-cd", "kube-prometheus"] : [])];
-
-test.for(sets)(
+test.for(["ingress-nginx", "argo-cd", "kube-prometheus"])(
   "%s is applied by one command, needs no write the second time, and is deleted without a trace",
   async (name, context) => {
     findTestData(`manifests/${name}`, context);

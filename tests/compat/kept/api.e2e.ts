@@ -18,7 +18,7 @@ describe.for(releases)("%s", (commit) => {
     const release = await ensureCheckout(commit);
     const { compared, incomparable, breaks } = compareExports(release, thisCheckout);
     const excused = releasesWithKinds.includes(commit) ? [] : accepted;
-    expect([...breaks].filter(([id]) => !excused.includes(id))).toEqual([]);
+    expect([...breaks].filter(([id, reason]) => reason === "It is gone." || !excused.includes(id))).toEqual([]);
     expect(incomparable.filter((id) => !judgedByPrograms.includes(id))).toEqual([]);
     expect(compared).toContain("@slipway/core Chart");
     expect(subpathsOf(thisCheckout)).toEqual(expect.arrayContaining(subpathsOf(release)));
