@@ -31,10 +31,10 @@ export function httpRoute(
   });
   // A route to a Gateway that does not exist gets no status, and silence would pass for readiness.
   readyWhen(route, (live) => {
-    const parents: { conditions: Condition[] }[] = live.status?.parents ?? [];
+    const parents: { conditions?: Condition[] }[] = live.status?.parents ?? [];
     const { generation } = live.metadata;
     const verdicts = parents
-      .flatMap(({ conditions }) => conditions)
+      .flatMap(({ conditions = [] }) => conditions)
       .filter(({ type }) => type === "Accepted" || type === "ResolvedRefs")
       .filter(({ observedGeneration = generation }) => observedGeneration === generation);
     const refusal = verdicts.find(({ status }) => status !== "True");

@@ -37,7 +37,7 @@ for _ in 1 2 3 4 5; do
   # An address that answers is within reach, so turning the check off would only hide the fault.
   [ "$public_status" = 000 ] || fail "$fault"
   fail "$fault" \
-    "Only if this has never passed, because the cluster's pods cannot reach its public addresses, add to the kinds' config: verifyPublicAddress: false"
+    "Only if this has never passed, because the cluster's pods cannot reach or trust its public addresses, add to the kinds' config: verifyPublicAddress: false"
 done
 
 # The front page says nothing about the others. A page that no application has must not get the proxy's answer for an unknown host.
