@@ -51,7 +51,7 @@ export function judgeChild(child: Compiled, namespace: string, { definition, kin
     return bounds.creates.some(isAwaited)
       ? {
           is: "unserved",
-          message: `${describeChild(child)}: the cluster does not serve ${kind}.${group} yet. Install ${installers.get(group) ?? "its CRD and its operator, or publish its kind"}`,
+          message: `${describeChild(child)}: the cluster does not serve ${kind}.${group} yet. Install ${installers.get(group) ?? "its CRD and its operator, or publish its kind if that is not under way"}`,
         }
       : { is: "refused", message: `${describeChild(child)}: the cluster has no such kind. ${remedy}` };
   }
