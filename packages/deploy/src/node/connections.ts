@@ -21,6 +21,8 @@ export interface Route {
   readonly env: Environment;
   readonly connectTimeoutMs: number;
   readonly answerTimeoutMs: number;
+  /** Hears of each new connection. */
+  readonly onSocket?: ((socket: Socket) => void) | undefined;
 }
 
 /** Close idle connections before load balancers (60 s) or API servers (90 s) do. */
@@ -35,8 +37,13 @@ export function connectTo({ origin, protocol }: URL, route: Route): Dispatcher {
     timeout: connectTimeoutMs,
     keepAliveInitialDelay: KEEP_ALIVE_PROBE_MS,
   });
+  const connect = proxy === undefined ? direct : throughProxy(proxy, direct, route);
   return new Pool(origin, {
-    connect: proxy === undefined ? direct : throughProxy(proxy, direct, route),
+    connect: (options, callback) =>
+      connect(options, (...result) => {
+        if (result[1]) route.onSocket?.(result[1]);
+        callback(...result);
+      }),
     keepAliveTimeout: KEEP_ALIVE_MS,
     keepAliveMaxTimeout: KEEP_ALIVE_MS,
     headersTimeout: answerTimeoutMs,

@@ -49,6 +49,11 @@ test("a file that is stored with gzip arrives as its text", async () => {
   expect(await get(`http://${(await listen(encoded(gzipSync("kind: é")))).host}/`)).toBe("kind: é");
 });
 
+test("a body without a length ends with its connection", async () => {
+  const { host } = await listen(({ socket }) => socket.end("HTTP/1.0 200 OK\r\n\r\ntext"));
+  expect(await get(`http://${host}/`)).toBe("text");
+});
+
 test("a server that fails is asked three times", async () => {
   const statuses = [502, 503, 200, 500, 500, 504, 200];
   const { host } = await listen((_, response) => response.writeHead(statuses.shift() ?? 404).end("text"));
@@ -59,6 +64,16 @@ test("a server that fails is asked three times", async () => {
 test.for<[string, RequestListener]>([
   ["a connection that is lost before the answer", ({ socket }) => socket.resetAndDestroy()],
   ["a connection that is lost within the body", (_, response) => response.write("part", () => response.destroy())],
+  [
+    "a reset of a body that has no length",
+    // The client reads the first part in the turn between.
+    ({ socket }) =>
+      socket.write("HTTP/1.0 200 OK\r\n\r\npart", () => setImmediate(setImmediate, () => socket.resetAndDestroy())),
+  ],
+  [
+    "a last chunk that is missing",
+    ({ socket }, response) => response.writeHead(200, { connection: "close" }).write("part", () => socket.end()),
+  ],
   ["a 429", (_, response) => response.writeHead(429).end()],
 ])("%s is followed by another attempt", async ([, fail]) => {
   let count = 0;

@@ -1,4 +1,5 @@
 /** Reads a published file, on the same ways as a cluster is reached. It is internal. */
+import type { Socket } from "node:net";
 import { unescape as unescapeUrl } from "node:querystring";
 import { setTimeout as sleep } from "node:timers/promises";
 import { gunzipSync } from "node:zlib";
@@ -56,7 +57,7 @@ export async function download(first: URL, options: DownloadOptions): Promise<Ui
     }
   }
 
-  async function read({ status, headers, body }: TransportResponse): Promise<Uint8Array> {
+  async function read({ status, headers, body }: TransportResponse, socket: Socket | undefined): Promise<Uint8Array> {
     if (status === 429)
       throw failure("the server limits requests (status 429). Try again later, or download it and pass its path.");
     if (status >= 500) throw failure(`the server answers with status ${status}. Try again later.`);
@@ -69,16 +70,21 @@ export async function download(first: URL, options: DownloadOptions): Promise<Ui
       if (size > maxMiB * 2 ** 20) throw tooLarge();
       chunks.push(chunk);
     }
+    // undici takes a reset for the end of a body that has no length. An apply would prune what the cut file lacks.
+    const hasOwnEnd = "content-length" in headers || "transfer-encoding" in headers;
+    if (!hasOwnEnd && isConnectionLost(socket?.errored)) throw socket?.errored;
     return decode(Buffer.concat(chunks), headers["content-encoding"]);
   }
 
   for (let url = first, redirects = 0, attempts = 1, pauseMs = 0; ; ) {
     const proxy = proxyFromEnvironment(url, env);
     const times = { connectTimeoutMs: CONNECT_TIMEOUT_MS, answerTimeoutMs: 0 };
+    const sockets: Socket[] = [];
     const pool = connectTo(url, {
       tls: { insecureSkipVerify: false },
       proxy: proxy === undefined ? undefined : { url: proxy },
       env,
+      onSocket: (socket) => sockets.push(socket),
       ...times,
     });
     try {
@@ -89,7 +95,8 @@ export async function download(first: URL, options: DownloadOptions): Promise<Ui
       pauseMs = isBusy ? Math.max(retryMs, wantedPauseMs(answer)) : 0;
       if (isBusy && Date.now() + pauseMs < endMs && attempts++ < MAX_ATTEMPTS) continue;
       const { location } = answer.headers;
-      if (![301, 302, 303, 307, 308].includes(answer.status) || location === undefined) return await read(answer);
+      if (![301, 302, 303, 307, 308].includes(answer.status) || location === undefined)
+        return await read(answer, sockets.at(-1));
       if (redirects++ === MAX_REDIRECTS) throw failure("the server redirects too often. Check the URL.");
       const next = new URL(location, url);
       if (!mayFollow(url, next))

@@ -4,6 +4,7 @@ const lostCodes: readonly string[] = [
   "ECONNRESET",
   "ECONNABORTED",
   "EPIPE",
+  "HPE_INVALID_EOF_STATE",
   "UND_ERR_SOCKET",
   "UND_ERR_RES_CONTENT_LENGTH_MISMATCH",
 ];
@@ -65,6 +66,8 @@ export function describeFailure(cause: unknown, { proxy, authority }: Settings =
 function codeOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   if ("code" in error && typeof error.code === "string") return error.code;
+  // undici leaves this error of its parser without a code.
+  if (error.message.endsWith("(Invalid EOF state)")) return "HPE_INVALID_EOF_STATE";
   return error instanceof AggregateError ? codeOf(error.errors[0]) : undefined;
 }
 
