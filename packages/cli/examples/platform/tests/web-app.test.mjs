@@ -63,7 +63,9 @@ test("a route is ready only once its Gateway has accepted its present spec", asy
   const config = { gateway: { name: "public", namespace: "gateways" } };
   const route = (await render("web-app.ts", spec, { config })).child("HTTPRoute");
   const waitWith = async (...conditions) => {
-    const live = { ...route, metadata: { ...route.metadata, generation: 2 }, status: { parents: [{ conditions }] } };
+    const former = { parentRef: { name: "former" }, conditions: [{ type: "Accepted", status: "True" }] };
+    const parents = [former, { parentRef: config.gateway }, { parentRef: config.gateway, conditions }];
+    const live = { ...route, metadata: { ...route.metadata, generation: 2 }, status: { parents } };
     return (await render("web-app.ts", spec, { config, observed: [live] })).waiting?.join();
   };
   const accepted = { type: "Accepted", status: "True", observedGeneration: 2 };

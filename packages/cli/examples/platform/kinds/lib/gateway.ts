@@ -10,7 +10,8 @@ export const gatewayConfig = z.object({
   scheme: z.enum(["http", "https"]).default("https"),
 });
 
-type Condition = { type: string; status: string; message: string; observedGeneration?: number };
+type Condition = { type: string; status: string; reason: string; message: string; observedGeneration?: number };
+type Parent = { parentRef: { name: string; namespace?: string }; conditions?: Condition[] };
 
 /** Leads a host from the Gateway to the Service of the route's own name. */
 export function httpRoute(
@@ -31,15 +32,18 @@ export function httpRoute(
   });
   // A route to a Gateway that does not exist gets no status, and silence would pass for readiness.
   readyWhen(route, (live) => {
-    const parents: { conditions?: Condition[] }[] = live.status?.parents ?? [];
+    const parents: Parent[] = live.status?.parents ?? [];
     const { generation } = live.metadata;
     const verdicts = parents
+      .filter(
+        ({ parentRef }) => parentRef.name === name && (parentRef.namespace ?? live.metadata.namespace) === namespace,
+      )
       .flatMap(({ conditions = [] }) => conditions)
       .filter(({ type }) => type === "Accepted" || type === "ResolvedRefs")
       .filter(({ observedGeneration = generation }) => observedGeneration === generation);
     const refusal = verdicts.find(({ status }) => status !== "True");
     if (refusal === undefined && verdicts.some(({ type }) => type === "Accepted")) return true;
-    const cause = refusal?.message ?? "check that it exists, and that its controller runs";
+    const cause = refusal ? refusal.message || refusal.reason : "check that it exists, and that its controller runs";
     return `the Gateway ${namespace}/${name} does not serve it: ${cause}`;
   });
   return route;
