@@ -1,7 +1,7 @@
 /** Writes an App's files to the private folder, and notes what they were, so that later changes can be told. */
-import { isAscii } from "node:buffer";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readFileSync, readSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { StringDecoder } from "node:string_decoder";
 import type { Checks } from "@slipway/core";
 import { SlipwayError } from "@slipway/objects";
 import { appOf, synthesisOf, type WantedParts } from "./from-run.ts";
@@ -116,7 +116,7 @@ interface Put extends Pick<WrittenFile, "how"> {
 
 function put(path: string, text: string): Put {
   try {
-    writeFileSync(path, text, { flag: "wx" });
+    writeFileSync(path, text, { flag: "wx", encoding: "utf8" });
     return { how: "created" };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
@@ -137,13 +137,25 @@ function removeStale(folder: string, earlier: readonly WrittenFile[], current: r
   }
 }
 
+/** Files are compared in parts, because fresh memory for a whole file costs more than reading it. */
+const part = Buffer.allocUnsafe(32 * 2 ** 10);
+
 /** Whether the file exists and has this content. */
 export function hasText(path: string, text: string): boolean {
+  let file: number | undefined;
   try {
-    const bytes = readFileSync(path);
-    const found = bytes.toString(isAscii(bytes) ? "latin1" : "utf8"); // latin1 is only copied
-    return found === text || found === text.toWellFormed();
+    file = openSync(path, "r");
+    const decoder = new StringDecoder();
+    let rest = text.toWellFormed();
+    for (let size = readSync(file, part); size > 0; size = readSync(file, part)) {
+      const found = decoder.write(part.subarray(0, size));
+      if (rest.slice(0, found.length) !== found) return false;
+      rest = rest.slice(found.length);
+    }
+    return rest === decoder.end();
   } catch {
     return false;
+  } finally {
+    if (file !== undefined) closeSync(file);
   }
 }
