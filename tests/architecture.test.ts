@@ -51,7 +51,7 @@ const tiers: Readonly<Record<string, Tier>> = {
   core: { ours: ["objects"], others: ["yaml"], peers: ["constructs"], callsNode: true },
   dashboard: {
     ours: ["apiserver", "applications", "deploy", "kinds", "objects"],
-    bundles: ["kinds/renames", "kinds/rollout-model", "objects"],
+    bundles: ["kinds/renames", "kinds/release", "objects"],
     others: ["openid-client"],
     isPage: true,
   },
@@ -279,17 +279,18 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   "kinds/src": [
     "index.ts definitions.ts renames.ts node",
     "controller",
+    "preview",
+    "instances",
     "operations",
-    "scheduler",
-    "rollout-model",
+    "release",
     "render",
     "author guest",
     "record",
     "definition",
     "schema",
   ],
-  "kinds/src/controller": ["index.ts", "definitions", "rollouts", "instances", "conditions.ts transition.ts"],
-  "kinds/src/controller/instances": [
+  "kinds/src/controller": ["index.ts", "definitions", "releases", "revisions.ts"],
+  "kinds/src/instances": [
     "instance-controller.ts",
     "pass.ts",
     "report-instance.ts",
@@ -316,6 +317,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "cluster",
     "timing.ts",
     "cache",
+    "conditions.ts transition.ts",
   ],
   "deploy/src": [
     "index.ts engine.ts internal.ts node",

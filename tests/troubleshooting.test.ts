@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
-import { rows } from "../packages/kinds/src/controller/instances/status/wording.ts";
+import { rows } from "../packages/kinds/src/instances/status/wording.ts";
 
 const root = resolve(import.meta.dirname, "..");
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
@@ -25,8 +25,8 @@ function rowsUnder(...headings: string[]): Set<string> {
 test("the reasons of instances and kinds have their rows", () => {
   const reasons = [
     ...reasonsIn("kinds/src/definition/outcome.ts", /.+/g),
-    ...reasonsIn("kinds/src/controller/instances/report-instance.ts"),
-    ...reasonsIn("kinds/src/controller/instances/deletion/protection.ts"),
+    ...reasonsIn("kinds/src/instances/report-instance.ts"),
+    ...reasonsIn("kinds/src/instances/deletion/protection.ts"),
     "Protected", // the true condition has its type as its reason
   ];
   expect(rowsUnder("Reasons of an instance", "Reasons of a kind")).toEqual(new Set(reasons));

@@ -9,7 +9,7 @@ const command = /kubectl (?:annotate|delete|scale|rollout|patch|label) |slipway 
 const others = [
   "cli/src/kinds/adopt-command.ts",
   "cli/src/kinds/set-of-kind.ts",
-  "kinds/src/controller/definitions/preview-kind.ts",
+  "kinds/src/preview/definitions/preview-kind.ts",
   "kinds/src/definition/protection-policy.ts",
 ];
 

@@ -41,7 +41,7 @@ const internal = [
   "kinds/probes",
   "kinds/publish",
   "kinds/renames",
-  "kinds/rollout-model",
+  "kinds/release",
   "kinds/sandbox",
   "objects/compose",
   "objects/diagnostics",

@@ -11,9 +11,9 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import { SecretValues } from "@slipway/objects/secrets";
 import { describe, expect, test } from "vitest";
-import { createContext, type PassContext } from "../../packages/kinds/src/controller/instances/context.ts";
-import { findingOfRefusal } from "../../packages/kinds/src/controller/instances/status/refusals.ts";
-import { runSteps } from "../../packages/kinds/src/controller/instances/steps.ts";
+import { createContext, type PassContext } from "../../packages/kinds/src/instances/context.ts";
+import { findingOfRefusal } from "../../packages/kinds/src/instances/status/refusals.ts";
+import { runSteps } from "../../packages/kinds/src/instances/steps.ts";
 import { indexChildren } from "../../packages/kinds/src/record/children.ts";
 
 interface Given extends Pick<PassContext, "parent" | "cached" | "reader"> {

@@ -2,7 +2,7 @@ import { createCipheriv } from "node:crypto";
 import { gunzipSync } from "node:zlib";
 import { buildKind } from "@slipway/kinds/build";
 import { expect, test } from "vitest";
-import { revisionOf } from "../../packages/kinds/src/controller/rollouts/revisions.ts";
+import { revisionOf } from "../../packages/kinds/src/operations/read-revisions.ts";
 import { kindFolder } from "../support/kind-folder.ts";
 
 const folder = kindFolder();

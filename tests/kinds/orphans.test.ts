@@ -3,9 +3,9 @@ import { controllerRef } from "@slipway/controller";
 import type { KubeClient } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { expect, test } from "vitest";
-import { sparingOrphan } from "../../packages/kinds/src/controller/instances/cluster/spare-orphans.ts";
-import { isRestoredWith, reclaimPatch } from "../../packages/kinds/src/controller/instances/restore/field-managers.ts";
-import { saveSecret } from "../../packages/kinds/src/controller/instances/secrets/generated-secret.ts";
+import { sparingOrphan } from "../../packages/kinds/src/instances/cluster/spare-orphans.ts";
+import { isRestoredWith, reclaimPatch } from "../../packages/kinds/src/instances/restore/field-managers.ts";
+import { saveSecret } from "../../packages/kinds/src/instances/secrets/generated-secret.ts";
 import { recordAnnotation } from "../../packages/kinds/src/record/instance-record.ts";
 
 const settings = (name: string, metadata = {}) => ({

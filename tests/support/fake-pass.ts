@@ -2,8 +2,8 @@
 import type { ChildRecord } from "@slipway/deploy/engine";
 import { ApiStatusError, createValue, failure, type KubernetesObject, parseApiVersion } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
-import type { Cause } from "../../packages/kinds/src/controller/instances/cause/pass-cause.ts";
-import type { PassContext } from "../../packages/kinds/src/controller/instances/context.ts";
+import type { Cause } from "../../packages/kinds/src/instances/cause/pass-cause.ts";
+import type { PassContext } from "../../packages/kinds/src/instances/context.ts";
 import { parentOf } from "../../packages/kinds/src/record/parent.ts";
 
 export const nowMs = Date.parse("2026-01-01T12:00:00Z");

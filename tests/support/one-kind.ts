@@ -1,9 +1,9 @@
 /** Asks the scheduler about one kind, whose stable revision is `old` and whose latest is `new`. */
 import type { KindDefinition } from "../../packages/kinds/src/definition/kind-definition.ts";
-import type { RolloutInstance } from "../../packages/kinds/src/rollout-model/instance.ts";
-import type { KindFacts } from "../../packages/kinds/src/scheduler/kind.ts";
-import { type Cluster, schedule } from "../../packages/kinds/src/scheduler/schedule.ts";
-import { type KindWrite, statusesOf } from "../../packages/kinds/src/scheduler/statuses.ts";
+import { type Cluster, schedule } from "../../packages/kinds/src/release/decide/schedule.ts";
+import { type KindWrite, statusesOf } from "../../packages/kinds/src/release/statuses.ts";
+import type { RolloutInstance } from "../../packages/kinds/src/release/stored/instance.ts";
+import type { KindFacts } from "../../packages/kinds/src/release/stored/kind.ts";
 
 /** `a/x new paused`: a key, and how the instance differs from a ready one on the old revision. */
 export function instance(text: string): RolloutInstance {

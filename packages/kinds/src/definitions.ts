@@ -18,4 +18,4 @@ export { type KindDefinition, kindDefinitionKind, kindsNamespace, kindUser } fro
 export { formatKey, instanceLabel, isNameOf, kindLabel, simulatedAnnotation } from "./definition/names.ts";
 export { protectionObjects, servesProtection, withoutProtection } from "./definition/protection-policy.ts";
 export { instanceIdOf } from "./record/parent.ts";
-export { isPaused } from "./rollout-model/instance.ts";
+export { isPaused } from "./release/stored/instance.ts";

@@ -1,6 +1,6 @@
 /** What the person on call sees of a release of nested kinds, and what its kinds keep in their histories. */
 import { readRelease } from "@slipway/kinds/operations";
-import type { ReleaseView } from "@slipway/kinds/rollout-model";
+import type { ReleaseView } from "@slipway/kinds/release";
 import type { JsonValue } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { expect, onTestFailed, test } from "vitest";

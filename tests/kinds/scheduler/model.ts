@@ -1,17 +1,17 @@
 /** The only file that knows the scheduler. It keeps what a leader remembers between two steps, as the controller does. */
-import { RevisionEffects } from "../../../packages/kinds/src/controller/rollouts/revision-effects.ts";
+import { RevisionEffects } from "../../../packages/kinds/src/controller/releases/revision-effects.ts";
 import { isLatestWithdrawn, statusOf } from "../../../packages/kinds/src/definition/definition-status.ts";
 import type { KindDefinition } from "../../../packages/kinds/src/definition/kind-definition.ts";
 import { formatKey, instanceLabel } from "../../../packages/kinds/src/definition/names.ts";
 import type { VerificationRequest } from "../../../packages/kinds/src/record/verifications.ts";
-import { assignmentOf, revisionFor } from "../../../packages/kinds/src/rollout-model/assignment.ts";
-import { revisionChangeAfter } from "../../../packages/kinds/src/rollout-model/blame.ts";
-import { type RolloutInstance, rolloutInstanceOf } from "../../../packages/kinds/src/rollout-model/instance.ts";
-import { comesEarly } from "../../../packages/kinds/src/scheduler/arrival.ts";
-import type { KindFacts } from "../../../packages/kinds/src/scheduler/kind.ts";
-import { requestsFor, schedule } from "../../../packages/kinds/src/scheduler/schedule.ts";
-import { type KindWrite, statusesOf } from "../../../packages/kinds/src/scheduler/statuses.ts";
-import { type TreeView, treeViewOf } from "../../../packages/kinds/src/scheduler/tree-view.ts";
+import { comesEarly } from "../../../packages/kinds/src/release/decide/arrival.ts";
+import { assignmentOf, revisionFor } from "../../../packages/kinds/src/release/decide/assignment.ts";
+import { revisionChangeAfter } from "../../../packages/kinds/src/release/decide/revision-change.ts";
+import { requestsFor, schedule } from "../../../packages/kinds/src/release/decide/schedule.ts";
+import { type TreeView, treeViewOf } from "../../../packages/kinds/src/release/decide/tree-view.ts";
+import { type KindWrite, statusesOf } from "../../../packages/kinds/src/release/statuses.ts";
+import { type RolloutInstance, rolloutInstanceOf } from "../../../packages/kinds/src/release/stored/instance.ts";
+import type { KindFacts } from "../../../packages/kinds/src/release/stored/kind.ts";
 import type { Live } from "../live.ts";
 import type { KindInput, Leader, Write } from "./seam.ts";
 import { publishedOf } from "./view.ts";

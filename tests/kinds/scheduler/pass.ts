@@ -1,8 +1,8 @@
 /** The pass over an instance, reduced to what a rollout can notice. */
 import { formatTime, jsonEquals } from "@slipway/objects";
-import { conditionsFor } from "../../../packages/kinds/src/controller/conditions.ts";
-import { waitedBy } from "../../../packages/kinds/src/controller/instances/timing.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../packages/kinds/src/definition/outcome.ts";
+import { conditionsFor } from "../../../packages/kinds/src/instances/conditions.ts";
+import { waitedBy } from "../../../packages/kinds/src/instances/timing.ts";
 import type { Fleet, Member } from "./fleet.ts";
 import { tendJob } from "./jobs.ts";
 import { deadlineSeconds, fails, group, type KindName, nested, podsOf, secretOf } from "./kinds.ts";

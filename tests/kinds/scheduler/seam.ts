@@ -5,7 +5,7 @@ import type { KindDefinition } from "../../../packages/kinds/src/definition/kind
 import type { ReconcileOutcome } from "../../../packages/kinds/src/definition/outcome.ts";
 import type { RevisionChange } from "../../../packages/kinds/src/record/revision-change.ts";
 import type { VerificationRequest } from "../../../packages/kinds/src/record/verifications.ts";
-import type { Effects } from "../../../packages/kinds/src/scheduler/kind.ts";
+import type { Effects } from "../../../packages/kinds/src/release/stored/kind.ts";
 import type { Live } from "../live.ts";
 
 export interface StoredKind {

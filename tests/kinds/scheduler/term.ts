@@ -1,7 +1,7 @@
 /** One leader's time in office: its caches, its queues and its writes. */
 import { formatTime, jsonEquals } from "@slipway/objects";
-import { conditionsFor } from "../../../packages/kinds/src/controller/conditions.ts";
-import type { Effects } from "../../../packages/kinds/src/scheduler/kind.ts";
+import { conditionsFor } from "../../../packages/kinds/src/instances/conditions.ts";
+import type { Effects } from "../../../packages/kinds/src/release/stored/kind.ts";
 import type { Live } from "../live.ts";
 import type { Fleet, Member, Watcher } from "./fleet.ts";
 import type { Timing } from "./history.ts";

@@ -28,13 +28,13 @@ const duringAction = (step: Step): History => ({
 });
 
 const overlooksEarlierWaves: SourceEdit = {
-  file: "kinds/src/scheduler/step.ts",
+  file: "kinds/src/release/decide/step.ts",
   text: "if (failed.length === 0) return undefined;",
   becomes: "return undefined;",
 };
 
 const overlooksProofs: SourceEdit = {
-  file: "kinds/src/scheduler/waves.ts",
+  file: "kinds/src/release/decide/waves.ts",
   text: "room.get(kind) === 0",
   becomes: "false",
 };
@@ -59,12 +59,12 @@ const awaitsApproval: History = {
 const nestsVault = order("east/a", { store: true, nested: true }, 6_000);
 
 const onDisk = (nested: boolean, ...steps: Step[]): History => ({ timing: 1, steps: [orderDisk(nested), ...steps] });
-const verdicts = "kinds/src/controller/instances/consequences/verdicts.ts";
+const verdicts = "kinds/src/instances/consequences/verdicts.ts";
 
 const faults: readonly Fault[] = [
   {
     name: "a value is freed while a child still has it",
-    file: "kinds/src/controller/instances/unique/who-may-use.ts",
+    file: "kinds/src/instances/unique/who-may-use.ts",
     text: "return isOwnNote && !grantee.isReserved ? isNoted : !isApplied;",
     becomes: "return false;",
     breaks: "a value has one holder",
@@ -81,7 +81,7 @@ const faults: readonly Fault[] = [
   },
   ...[true, false].map((isAlone) => ({
     name: `a turn whose ${isAlone ? "instance" : "tree"} is deleted counts as passed`,
-    file: "kinds/src/scheduler/waves.ts",
+    file: "kinds/src/release/decide/waves.ts",
     text: "peers.filter(passedLastTurn).length",
     becomes: "Math.max(...release.kinds.map(({ record }) => record.wave?.length ?? 0))",
     also: overlooksProofs,
@@ -90,7 +90,7 @@ const faults: readonly Fault[] = [
   })),
   {
     name: "a wave does not wait for its instances to be ready",
-    file: "kinds/src/scheduler/standing.ts",
+    file: "kinds/src/release/decide/standing.ts",
     text: "wave.filter(wasWorking) : wave;",
     becomes: "wave.filter(wasWorking) : [];",
     also: overlooksEarlierWaves,
@@ -99,7 +99,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a wave does not wait for an instance that has stalled",
-    file: "kinds/src/scheduler/standing.ts",
+    file: "kinds/src/release/decide/standing.ts",
     text: "wave.filter(wasWorking) : wave;",
     becomes: "wave.filter(wasWorking) : wave.filter(({ instance }) => !instance.stall);",
     also: overlooksEarlierWaves,
@@ -114,7 +114,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a stage that waits for its window keeps the next one waiting, although it is proved",
-    file: "kinds/src/scheduler/stages.ts",
+    file: "kinds/src/release/decide/stages.ts",
     text: "!comesLater(each) || wouldTry(each, unproved)",
     becomes: "true",
     breaks: "a rollout ends, or says why not",
@@ -129,7 +129,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a new instance gets the latest revision",
-    file: "kinds/src/rollout-model/assignment.ts",
+    file: "kinds/src/release/decide/assignment.ts",
     text: "? current : stable;",
     becomes: "? current : latest;",
     breaks: "an unproven revision spreads only in waves",
@@ -140,7 +140,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a stage does not wait for its approval",
-    file: "kinds/src/scheduler/target.ts",
+    file: "kinds/src/release/decide/target.ts",
     text: "if (approvals.length > 0)",
     becomes: "if (false)",
     breaks: "a working instance moves by the calendar",
@@ -148,7 +148,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a stage of a release does not wait for its approval",
-    file: "kinds/src/scheduler/settings.ts",
+    file: "kinds/src/release/decide/settings.ts",
     text: "const lacks = stage.approval &&",
     becomes: "const lacks = false &&",
     breaks: "a working instance moves by the calendar",
@@ -165,7 +165,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "an instance does not wait for the one that it nests",
-    file: "kinds/src/scheduler/waves.ts",
+    file: "kinds/src/release/decide/waves.ts",
     text: "lagging.map(findNext)",
     becomes: "lagging.map((some) => some.slice(0, 1))",
     breaks: "inner instances go first",
@@ -173,11 +173,11 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a fix is rejected before the schema of the kind that it nests has arrived",
-    file: "kinds/src/scheduler/arrival.ts",
+    file: "kinds/src/release/decide/arrival.ts",
     text: "return isOpen &&",
     becomes: "return false &&",
     also: {
-      file: "kinds/src/controller/rollouts/release-runner.ts",
+      file: "kinds/src/controller/releases/release-runner.ts",
       text: "&& isEarly(kind, all)",
       becomes: "&& false",
     },
@@ -193,7 +193,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a nested instance moves although its root is paused",
-    file: "kinds/src/scheduler/trees.ts",
+    file: "kinds/src/release/decide/trees.ts",
     text: "line.some(({ instance }) => !instance.isActive)",
     becomes: "!member.instance.isActive",
     breaks: "a tree stays with its root",
@@ -208,7 +208,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "the generated Secret goes with its instance, although the claim stays",
-    file: "kinds/src/controller/instances/secrets/generated-secret.ts",
+    file: "kinds/src/instances/secrets/generated-secret.ts",
     text: "return creates.some((name) => {",
     becomes: "return [].some((name) => {",
     breaks: "no password is lost",
@@ -232,7 +232,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a copy of the labels makes an object a child",
-    file: "kinds/src/controller/instances/restore/reclaim-children.ts",
+    file: "kinds/src/instances/restore/reclaim-children.ts",
     text: "patches.filter((each) => isOwn(each.live))",
     becomes: "patches",
     breaks: "no foreign object is touched",
@@ -285,7 +285,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a hook does not wait for a running action",
-    file: "kinds/src/controller/instances/hooks/hook-runner.ts",
+    file: "kinds/src/instances/hooks/hook-runner.ts",
     text: "await this.#startAlone(hook)",
     becomes: "await this.#start(hook)",
     breaks: "an action runs alone",
@@ -302,7 +302,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a late hook ends the action",
-    file: "kinds/src/controller/instances/job-turns.ts",
+    file: "kinds/src/instances/job-turns.ts",
     text: "const { live, recheckMs } = wait;",
     becomes:
       "const { live, recheckMs } = wait; if (live && context.waitedMs > 15_000) await actions.objects.delete(live);",
@@ -319,7 +319,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a refused child stops those that do not need it",
-    file: "kinds/src/controller/instances/apply/may-write.ts",
+    file: "kinds/src/instances/apply/may-write.ts",
     text: "if (waits)",
     becomes: 'if (waits || others === "refused")',
     breaks: "instances equal their render",
@@ -334,7 +334,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "children do not wait for their pre-install hook",
-    file: "kinds/src/controller/instances/apply/write-children.ts",
+    file: "kinds/src/instances/apply/write-children.ts",
     text: "awaitsHook?.(key) ||",
     becomes: "",
     breaks: "no hook is skipped",
@@ -357,7 +357,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "nothing sweeps the children of an instance whose finalizers were stripped",
-    file: "kinds/src/controller/instances/deletion/sweep.ts",
+    file: "kinds/src/instances/deletion/sweep.ts",
     text: "if (await exists(parent.object, kind)) continue;",
     becomes: "continue;",
     breaks: "a deletion leaks nothing",
@@ -393,7 +393,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a nested instance leaves covered claims to the check of its parent",
-    file: "kinds/src/controller/instances/plan/weigh-render.ts",
+    file: "kinds/src/instances/plan/weigh-render.ts",
     text: '  "ClaimCovered",\n',
     becomes: "",
     breaks: "a path keeps its claim",
@@ -409,7 +409,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "an undo lowers replicas",
-    file: "kinds/src/controller/instances/plan/plan-pass.ts",
+    file: "kinds/src/instances/plan/plan-pass.ts",
     text: "of keptScalings(costs)",
     becomes: "of []",
     breaks: "a replica keeps its claims",
@@ -417,7 +417,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "any later edit gives up the replicas that an undo has kept",
-    file: "kinds/src/controller/instances/plan/weigh-render.ts",
+    file: "kinds/src/instances/plan/weigh-render.ts",
     text: "isAlreadyKept(live, consequence.to)",
     becomes: "false",
     breaks: "a replica keeps its claims",
@@ -433,7 +433,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "the check of an outer revision ignores what a nested instance refuses",
-    file: "kinds/src/controller/rollouts/preview-nested.ts",
+    file: "kinds/src/preview/instances/preview-nested.ts",
     text: 'if (isCertain || fault === "outage")',
     becomes: 'if (fault === "outage")',
     breaks: "a revision that would cost data reaches no tenant",
@@ -455,7 +455,7 @@ describe.runIf(process.env.SLIPWAY_LONG)("the simulation finds a planted fault:"
 
   test("and shrinks its history to the steps that it needs", async () => {
     const faulty = await loadSimulation(overlooksProofs, {
-      file: "kinds/src/rollout-model/wave-size.ts",
+      file: "kinds/src/release/decide/wave-size.ts",
       text: "maxWave), 1)",
       becomes: "maxWave), 2)",
     });

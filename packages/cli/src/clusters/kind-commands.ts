@@ -1,7 +1,7 @@
 /** `kinds approve`, `resume` and `undo` for a list of environments. */
 
 import { findRelease, printable } from "@slipway/kinds/operations";
-import { standingInRelease } from "@slipway/kinds/rollout-model";
+import { standingInRelease } from "@slipway/kinds/release";
 import { SlipwayError, textAt } from "@slipway/objects";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { PlanFlags } from "../flags/set-flags.ts";

@@ -1,7 +1,7 @@
 /** How far a release of kinds has come in one cluster. The cluster holds all of that state. */
 import { type KindDefinition, kindDefinitionKind } from "@slipway/kinds/definitions";
 import { isKindDefinition } from "@slipway/kinds/operations";
-import { type ReleaseStanding, standingInRelease } from "@slipway/kinds/rollout-model";
+import { type ReleaseStanding, standingInRelease } from "@slipway/kinds/release";
 import { type Compiled, isJsonObject, type KubeClient } from "@slipway/objects";
 
 export interface ReleasedKind extends ReleaseStanding {

@@ -1,6 +1,6 @@
 import { listRevisions, type SetHistory } from "@slipway/deploy/internal";
 import { printable } from "@slipway/kinds/operations";
-import { describeCommit, historyRowsOf } from "@slipway/kinds/rollout-model";
+import { describeCommit, historyRowsOf } from "@slipway/kinds/release";
 import { SlipwayError } from "@slipway/objects";
 import type { CliCommand } from "../command.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";

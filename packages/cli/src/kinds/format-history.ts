@@ -1,6 +1,6 @@
 /** The history of some kinds, for `slipway history` and `slipway kinds status`. */
 import { printable } from "@slipway/kinds/operations";
-import { describeActor, describeCommit, type HistoryRow } from "@slipway/kinds/rollout-model";
+import { describeActor, describeCommit, type HistoryRow } from "@slipway/kinds/release";
 import { fitColumns } from "../output/fit-columns.ts";
 
 export function formatHistory(rows: readonly HistoryRow[]): readonly string[] {

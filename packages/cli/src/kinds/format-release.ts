@@ -1,7 +1,7 @@
 /** The text of `slipway kinds status KIND`. */
 
 import { countInstances, printable } from "@slipway/kinds/operations";
-import { type ReleaseView, type TreeRow, treeStandings } from "@slipway/kinds/rollout-model";
+import { type ReleaseView, type TreeRow, treeStandings } from "@slipway/kinds/release";
 import { fitColumns } from "../output/fit-columns.ts";
 import { formatTerminations } from "../output/terminations.ts";
 import { alignColumns } from "../plan/print-plan.ts";

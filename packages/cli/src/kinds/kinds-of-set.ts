@@ -2,7 +2,7 @@
 import { type Revision, readRecord, readRevision } from "@slipway/deploy/internal";
 import { type KindDefinition, kindDefinitionKind } from "@slipway/kinds/definitions";
 import { isKindDefinition } from "@slipway/kinds/operations";
-import { type RevisionState, revisionStateOf } from "@slipway/kinds/rollout-model";
+import { type RevisionState, revisionStateOf } from "@slipway/kinds/release";
 import { isJsonObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { ClusterAccess } from "../flags/set-flags.ts";

@@ -5,7 +5,7 @@ import { readingOnce } from "@slipway/deploy/engine";
 import { readTerminations } from "@slipway/deploy/internal";
 import { kindDefinitionKind } from "@slipway/kinds/definitions";
 import { declaredHooksOf, type KindStatus, readFailedVerifications, readKind } from "@slipway/kinds/operations";
-import type { ReleaseView } from "@slipway/kinds/rollout-model";
+import type { ReleaseView } from "@slipway/kinds/release";
 import { conditionOf, type KubeClient, type KubernetesObject, textsAt } from "@slipway/objects";
 import { abortScope, pause } from "@slipway/objects/cluster";
 import { groupBy, isCompleteJob } from "@slipway/objects/facts";

@@ -1,4 +1,4 @@
-import { groupFailures, type ReleaseView } from "@slipway/kinds/rollout-model";
+import { groupFailures, type ReleaseView } from "@slipway/kinds/release";
 import { idOf, type Kind } from "../catalog/kind.ts";
 import { Badge, counted, Section } from "../shell/parts.tsx";
 import { linkTo } from "../shell/route.ts";

@@ -1,5 +1,5 @@
 /** The live rows of some kinds, over one connection, which a hidden tab gives up: all tabs share only six. */
-import type { RolloutInstance } from "@slipway/kinds/rollout-model";
+import type { RolloutInstance } from "@slipway/kinds/release";
 import { useEffect, useState } from "preact/hooks";
 import { send } from "../api.ts";
 import type { State } from "../shell/parts.tsx";

@@ -1,4 +1,4 @@
-import { kindPhaseOf, type ReleaseView, stateOf, statusOf } from "@slipway/kinds/rollout-model";
+import { kindPhaseOf, type ReleaseView, stateOf, statusOf } from "@slipway/kinds/release";
 import { conditionOf, type KubernetesObject, textAt, valueAt } from "@slipway/objects";
 import type { State } from "../shell/parts.tsx";
 

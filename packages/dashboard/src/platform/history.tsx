@@ -1,4 +1,4 @@
-import { describeActor, type HistoryRow } from "@slipway/kinds/rollout-model";
+import { describeActor, type HistoryRow } from "@slipway/kinds/release";
 import { useState } from "preact/hooks";
 import { Section } from "../shell/parts.tsx";
 

@@ -1,4 +1,4 @@
-import { kindPhaseOf, lastCompleted, statusOf } from "@slipway/kinds/rollout-model";
+import { kindPhaseOf, lastCompleted, statusOf } from "@slipway/kinds/release";
 import { type KubernetesObject, textAt } from "@slipway/objects";
 import { listIfAvailable } from "../shell/account.ts";
 import { Badge, Empty, Failure, Heading, Pending, Section } from "../shell/parts.tsx";

@@ -1,4 +1,4 @@
-import type { ReleaseReading, ReleaseView, RevisionState } from "@slipway/kinds/rollout-model";
+import type { ReleaseReading, ReleaseView, RevisionState } from "@slipway/kinds/release";
 import { request } from "../api.ts";
 import { FailureGroups } from "../instances/failures.tsx";
 import { Badge, Failure, Heading, Pending, Section, type State } from "../shell/parts.tsx";

@@ -1,4 +1,4 @@
-import type { HistoryRow, Offer, ReleaseReading } from "@slipway/kinds/rollout-model";
+import type { HistoryRow, Offer, ReleaseReading } from "@slipway/kinds/release";
 import { listFirst } from "@slipway/objects/internal";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { request } from "../api.ts";

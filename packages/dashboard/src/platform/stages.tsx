@@ -1,4 +1,4 @@
-import type { ReleaseView } from "@slipway/kinds/rollout-model";
+import type { ReleaseView } from "@slipway/kinds/release";
 import { Badge, counted, Section } from "../shell/parts.tsx";
 import { healthOfPhase } from "./definition.ts";
 

@@ -1,4 +1,4 @@
-import { type TreeRow, treeStandings } from "@slipway/kinds/rollout-model";
+import { type TreeRow, treeStandings } from "@slipway/kinds/release";
 import { useState } from "preact/hooks";
 import { linkToKey } from "../instances/failures.tsx";
 import { Badge, Chip, counted, Search, Section, type State } from "../shell/parts.tsx";

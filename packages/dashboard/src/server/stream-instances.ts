@@ -8,7 +8,7 @@ import { once, setMaxListeners } from "node:events";
 import type { ServerResponse } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { verdictOf } from "@slipway/applications/explain";
-import { rolloutInstanceOf } from "@slipway/kinds/rollout-model";
+import { rolloutInstanceOf } from "@slipway/kinds/release";
 import { ApiStatusError, type GroupVersionKind, type KubeClient, type KubernetesObject } from "@slipway/objects";
 import { cellReader } from "./columns.ts";
 import { applicationGroup, type FindSchema } from "./served-schemas.ts";

@@ -5,7 +5,7 @@ import { fieldManagerOf } from "@slipway/deploy/set";
 import type { KubeClient } from "@slipway/objects";
 import { watchDefinition } from "../operations/definitions.ts";
 import { withPodRight } from "../operations/pod-right.ts";
-import { type DefinitionState, stateOf } from "../rollout-model/reported-state.ts";
+import { type DefinitionState, stateOf } from "../release/stored/report.ts";
 import type { BuiltKind } from "./build/index.ts";
 
 export { findRoleWithoutPodRight, withPodRight } from "../operations/pod-right.ts";

@@ -3,7 +3,7 @@ import { hashOf } from "../definition/hash.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { digestOfCode } from "../definition/packed-code.ts";
 import { formatPublication, releaseAnnotation } from "../definition/publication.ts";
-import { nameOf, nestedKinds } from "../rollout-model/links.ts";
+import { nameOf, nestedKinds } from "../release/stored/links.ts";
 
 /**
  * Annotates definitions that were built together, and keeps their order. One that shares a tree with none of the others lists

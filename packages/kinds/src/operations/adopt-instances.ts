@@ -8,7 +8,7 @@ import { pause, refOf } from "@slipway/objects/cluster";
 import { controllerManager, formatKey, seededAnnotation } from "../definition/names.ts";
 import { adoptionAnnotation, adoptionMarkOf, adoptionPatch } from "../record/adoption-marks.ts";
 import { isManagedBy } from "../record/owners.ts";
-import { stateOf } from "../rollout-model/reported-state.ts";
+import { stateOf } from "../release/stored/report.ts";
 import { applyInstance } from "./apply-instance.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 

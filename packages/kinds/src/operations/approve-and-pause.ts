@@ -2,10 +2,10 @@
 import { SlipwayError } from "@slipway/objects";
 import { isLatestWithdrawn, statusOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
-import { lastCompleted } from "../rollout-model/assignment.ts";
-import { nextApproval } from "../rollout-model/gate-status.ts";
-import { nameOf, nestedKinds } from "../rollout-model/links.ts";
-import { releaseOf } from "../scheduler/membership.ts";
+import { lastCompleted } from "../release/decide/assignment.ts";
+import { releaseOf } from "../release/decide/grouping.ts";
+import { nameOf, nestedKinds } from "../release/stored/links.ts";
+import { nextApproval } from "../release/view/gate-status.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { type Approval, approveRollout, pauseRollout } from "./change-rollout.ts";
 import { whenSeen } from "./definitions.ts";

@@ -16,12 +16,10 @@ import { newEntry } from "../definition/history.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { listSome, parseKey } from "../definition/names.ts";
 import { rolloutRecordOf } from "../definition/rollout-record.ts";
-import { haste, withApproval } from "../rollout-model/approvals.ts";
-import { lastCompleted } from "../rollout-model/assignment.ts";
-import { nextApproval } from "../rollout-model/gate-status.ts";
-import type { RolloutInstance } from "../rollout-model/instance.ts";
-import { kindPhaseOf } from "../rollout-model/kind-status.ts";
-import { withdrawnAfterUndo } from "../rollout-model/return.ts";
+import { lastCompleted } from "../release/decide/assignment.ts";
+import { withdrawnAfterUndo } from "../release/decide/return.ts";
+import { haste, withApproval } from "../release/stored/approvals.ts";
+import type { RolloutInstance } from "../release/stored/instance.ts";
 import {
   afterResume,
   awaitsProof,
@@ -29,7 +27,9 @@ import {
   latestStatusOf,
   resumableRollout,
   withdrawnMessage,
-} from "../rollout-model/rollout.ts";
+} from "../release/stored/rollout-status.ts";
+import { nextApproval } from "../release/view/gate-status.ts";
+import { kindPhaseOf } from "../release/view/kind-status.ts";
 import { type DecisionOptions, fieldManager, writeRollout, writeWithdrawn } from "./write-decision.ts";
 
 /**

@@ -6,7 +6,7 @@ import { formatReference, type KubeClient, SlipwayError } from "@slipway/objects
 import { isKindAbsent, refOf } from "@slipway/objects/cluster";
 import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
 import { countInstances, listSome } from "../definition/names.ts";
-import { stateOf } from "../rollout-model/reported-state.ts";
+import { stateOf } from "../release/stored/report.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { instanceKindOf, printable, watchDefinition } from "./definitions.ts";
 import { keyOf, watchUntil } from "./watch-until.ts";

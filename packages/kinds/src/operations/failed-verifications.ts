@@ -1,7 +1,7 @@
 import type { KubeClient, ObjectRef } from "@slipway/objects";
 import { parseKey } from "../definition/names.ts";
-import { isUnproven } from "../rollout-model/blame.ts";
-import { resultOf, verifiersOf } from "../scheduler/verifiers.ts";
+import { isUnproven } from "../release/decide/revision-change.ts";
+import { resultOf, verifiersOf } from "../release/decide/verification-results.ts";
 import { findRelease } from "./find-definition.ts";
 import { readMembers } from "./read-linked.ts";
 

@@ -2,8 +2,8 @@ import { hasReason } from "@slipway/controller";
 import { type KubeClient, SlipwayError } from "@slipway/objects";
 import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
 import { isNameOf } from "../definition/names.ts";
-import { linkedWith } from "../rollout-model/links.ts";
-import { releaseOf } from "../scheduler/membership.ts";
+import { releaseOf } from "../release/decide/grouping.ts";
+import { linkedWith } from "../release/stored/links.ts";
 import { assertKindsServed } from "./await-controller.ts";
 import { printable } from "./definitions.ts";
 

@@ -3,8 +3,8 @@
 export { countInstances } from "../definition/names.ts";
 export { recordedChildren } from "../record/children.ts";
 export { declaredHooksOf } from "../record/declared-hooks.ts";
-export type { KindStatus } from "../rollout-model/kind-status.ts";
-export { stateOf } from "../rollout-model/reported-state.ts";
+export { stateOf } from "../release/stored/report.ts";
+export type { KindStatus } from "../release/view/kind-status.ts";
 export { actOnRollout } from "./act-on-rollout.ts";
 export { adoptInstances } from "./adopt-instances.ts";
 export { approveKind, pauseKind } from "./approve-and-pause.ts";

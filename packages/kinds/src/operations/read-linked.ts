@@ -4,9 +4,9 @@ import { type KubeClient, type KubernetesObject, objectsAt } from "@slipway/obje
 import { isKindAbsent } from "@slipway/objects/cluster";
 import { statusOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
-import { type RolloutInstance, rolloutInstanceOf } from "../rollout-model/instance.ts";
-import { type KindFacts, kindsOf } from "../scheduler/kind.ts";
-import { Forest, type Member } from "../scheduler/trees.ts";
+import { Forest, type Member } from "../release/decide/trees.ts";
+import { type RolloutInstance, rolloutInstanceOf } from "../release/stored/instance.ts";
+import { type KindFacts, kindsOf } from "../release/stored/kind.ts";
 
 /** The instances of all these kinds as the members of their trees, outer kinds first. */
 export async function readMembers(

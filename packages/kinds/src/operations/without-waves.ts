@@ -16,7 +16,7 @@ import {
   type RolloutStage,
 } from "../definition/kind-definition.ts";
 import { countInstances } from "../definition/names.ts";
-import { nameOf } from "../rollout-model/links.ts";
+import { nameOf } from "../release/stored/links.ts";
 import { describeChange, describeSchemaChanges, without } from "../schema/describe-changes.ts";
 import { unlessUnreadable } from "./read-linked.ts";
 

@@ -1,4 +1,4 @@
-/** What the steps of a pass can find. `controller/instances/status/wording.ts` has a row for each reason. */
+/** What the steps of a pass can find. `instances/status/wording.ts` has a row for each reason. */
 import type { ObjectRef } from "@slipway/objects";
 
 /** Facts are texts. Only `message` and `hooks` may quote a render or the values of objects, and they are always masked. */

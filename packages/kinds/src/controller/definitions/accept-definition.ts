@@ -10,10 +10,15 @@ import { controllerManager } from "../../definition/names.ts";
 import { reconciling, stalled } from "../../definition/outcome.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { findStageProblems } from "../../definition/stage-problems.ts";
-import { stateOf } from "../../rollout-model/reported-state.ts";
-import { faultOf } from "../instances/cluster/faults.ts";
-import { readinessRulesOf } from "../instances/render/ready-when.ts";
-import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
+import { faultOf } from "../../instances/cluster/faults.ts";
+import { readinessRulesOf } from "../../instances/render/ready-when.ts";
+import {
+  changesSchema,
+  findCycle,
+  findIncompatibility,
+  findTakenCrd,
+} from "../../preview/definitions/compatibility.ts";
+import { stateOf } from "../../release/stored/report.ts";
 import { type RevisionUse, withKeptStatus } from "./kept-status.ts";
 import type { DefinitionOutcome } from "./report-definition.ts";
 

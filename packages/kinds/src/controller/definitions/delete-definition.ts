@@ -10,8 +10,8 @@ import { servedBy } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { formatKey, listSome } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
-import { setFinalizer } from "../conditions.ts";
-import { storedRevisions } from "../rollouts/revisions.ts";
+import { setFinalizer } from "../../instances/conditions.ts";
+import { storedRevisions } from "../revisions.ts";
 
 const instancesFinalizer = "slipway/instances";
 

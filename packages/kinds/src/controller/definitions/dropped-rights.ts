@@ -6,10 +6,10 @@ import { type DefinitionStatus, statusOf } from "../../definition/definition-sta
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { reconciling, stalled } from "../../definition/outcome.ts";
 import { codeWaits, droppedRights } from "../../definition/rights.ts";
-import { nameOf, nests } from "../../rollout-model/links.ts";
-import type { RunningKind } from "../instances/cache/running-kind.ts";
-import { loadRevisions, storedRevisions } from "../rollouts/revisions.ts";
-import { describeNeeds, judgeDefinition, type Need } from "./judge-definition.ts";
+import type { RunningKind } from "../../instances/cache/running-kind.ts";
+import { describeNeeds, judgeDefinition, type Need } from "../../preview/definitions/judge-definition.ts";
+import { nameOf, nests } from "../../release/stored/links.ts";
+import { loadRevisions, storedRevisions } from "../revisions.ts";
 import type { DefinitionOutcome } from "./report-definition.ts";
 
 interface Verdict {

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
+import { deleteCopy } from "../../instances/unique/delete-copy.ts";
 import { formatGrant, parseGrant } from "../../record/grant.ts";
 import { withUniqueValues } from "../../record/unique-values.ts";
-import { deleteCopy } from "../instances/unique/delete-copy.ts";
 import { GrantKeeper } from "./grant-keeper.ts";
 
 const value = "host=shop";

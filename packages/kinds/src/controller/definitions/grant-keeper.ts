@@ -4,14 +4,14 @@ import type { KubernetesObject, ObjectRef } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { kindDefinitionKind, kindUser } from "../../definition/kind-definition.ts";
 import { formatKey, instanceLabel, parseKey } from "../../definition/names.ts";
+import { GrantStore } from "../../instances/cache/grant-store.ts";
+import { ifForbidden } from "../../instances/cluster/faults.ts";
+import type { InstanceController } from "../../instances/instance-controller.ts";
+import { deleteCopy } from "../../instances/unique/delete-copy.ts";
+import { isMadeBy, readListed } from "../../instances/unique/settle-values.ts";
+import { hasLive, isOutsider } from "../../instances/unique/who-may-use.ts";
 import { type Grant, type Grantee, idOf, justGranted } from "../../record/grant.ts";
 import { showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
-import { GrantStore } from "../instances/cache/grant-store.ts";
-import { ifForbidden } from "../instances/cluster/faults.ts";
-import type { InstanceController } from "../instances/instance-controller.ts";
-import { deleteCopy } from "../instances/unique/delete-copy.ts";
-import { isMadeBy, readListed } from "../instances/unique/settle-values.ts";
-import { hasLive, isOutsider } from "../instances/unique/who-may-use.ts";
 
 /** In milliseconds. `restore` is how long a restored grant waits for its instance. */
 const waits = { listing: 2_000, child: 60_000, restore: 3_600_000 } as const;

@@ -2,7 +2,7 @@
 import { byCodeUnit } from "@slipway/objects";
 import { groupBy } from "@slipway/objects/facts";
 import { parseKey } from "../../definition/names.ts";
-import type { InstanceSummary } from "../instances/cache/instance-cache.ts";
+import type { InstanceSummary } from "../../instances/cache/instance-cache.ts";
 
 /** For each kind. */
 export const maxNamedInstances = 100;

@@ -6,10 +6,10 @@ import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import { authorStatusSchema } from "../../definition/instance-crd.ts";
 import type { KindDefinition, KindSpec } from "../../definition/kind-definition.ts";
 import { rolloutRecordOf } from "../../definition/rollout-record.ts";
-import { lastCompleted } from "../../rollout-model/assignment.ts";
-import { nameOf } from "../../rollout-model/links.ts";
+import { lastCompleted } from "../../release/decide/assignment.ts";
+import { nameOf } from "../../release/stored/links.ts";
 import { widenFields } from "../../schema/widen.ts";
-import { storedRevisions } from "../rollouts/revisions.ts";
+import { storedRevisions } from "../revisions.ts";
 
 export interface RevisionUse {
   /** The revision of the definition's code. */

@@ -1,6 +1,6 @@
 import { type ControllerHost, WorkQueue } from "@slipway/controller";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
-import { childResourcesOf, linkKinds, nameOf } from "../../rollout-model/links.ts";
+import { childResourcesOf, linkKinds, nameOf } from "../../release/stored/links.ts";
 
 interface LinkedQueueOptions {
   readonly host: ControllerHost;

@@ -9,8 +9,8 @@ import {
 } from "../../definition/declared.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { droppedRights, unionOf } from "../../definition/rights.ts";
-import { nameOf } from "../../rollout-model/links.ts";
-import { storedRevisions } from "../rollouts/revisions.ts";
+import { nameOf } from "../../release/stored/links.ts";
+import { storedRevisions } from "../revisions.ts";
 
 /** kube-apiserver refuses every patch to some revisions of earlier releases. */
 const unpatchable = new WeakSet<KubernetesObject>();

@@ -5,8 +5,8 @@ import { type DefinitionStatus, statusOf } from "../../definition/definition-sta
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { controllerManager } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
-import { conditionsFor, isTooLarge, writeStatus } from "../conditions.ts";
-import type { RunningKind } from "../instances/cache/running-kind.ts";
+import type { RunningKind } from "../../instances/cache/running-kind.ts";
+import { conditionsFor, isTooLarge, writeStatus } from "../../instances/conditions.ts";
 import { historyAfter } from "./observe-history.ts";
 
 export type DefinitionOutcome = ReconcileOutcome & Pick<DefinitionStatus, "removesUsedField">;

@@ -12,9 +12,10 @@ import {
   rolloutRecordFormat,
   rolloutRecordOf,
 } from "../../definition/rollout-record.ts";
-import { statusAfterRestore } from "../../rollout-model/record.ts";
-import { isTooLarge } from "../conditions.ts";
-import { findRevision, readStoredRevisions, storedRevisions } from "../rollouts/revisions.ts";
+import { isTooLarge } from "../../instances/conditions.ts";
+import { findRevision, readStoredRevisions } from "../../operations/read-revisions.ts";
+import { statusAfterRestore } from "../../release/stored/backup.ts";
+import { storedRevisions } from "../revisions.ts";
 
 const maxAnnotationBytes = 256 * 1024;
 

@@ -4,20 +4,20 @@ import { type GroupKind, jsonEquals, type KubernetesObject, parseApiVersion, tex
 import { isLatestWithdrawn, statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { formatKey } from "../../definition/names.ts";
+import type { InstanceController } from "../../instances/instance-controller.ts";
+import { declineUndo, dueReturnOf } from "../../instances/plan/decline-undo.ts";
+import { briefFaultMs, unwatched } from "../../instances/timing.ts";
+import type { FindNested } from "../../preview/instances/preview.ts";
+import { previewReturn } from "../../preview/instances/preview-return.ts";
 import { recordedChildren } from "../../record/children.ts";
 import type { Finding } from "../../record/findings.ts";
 import { isManagedBy } from "../../record/owners.ts";
 import { parentOf } from "../../record/parent.ts";
 import { ordinaryOwnersOf } from "../../record/second-owner.ts";
-import { revisionFor } from "../../rollout-model/assignment.ts";
-import { rolloutInstanceOf } from "../../rollout-model/instance.ts";
-import { linkedWith, nameOf, nests } from "../../rollout-model/links.ts";
-import { releaseOf } from "../../scheduler/membership.ts";
-import type { InstanceController } from "../instances/instance-controller.ts";
-import { declineUndo, dueReturnOf } from "../instances/plan/decline-undo.ts";
-import { briefFaultMs, unwatched } from "../instances/timing.ts";
-import type { FindNested } from "../rollouts/preview.ts";
-import { previewReturn } from "../rollouts/preview-return.ts";
+import { revisionFor } from "../../release/decide/assignment.ts";
+import { releaseOf } from "../../release/decide/grouping.ts";
+import { rolloutInstanceOf } from "../../release/stored/instance.ts";
+import { linkedWith, nameOf, nests } from "../../release/stored/links.ts";
 
 interface Member {
   readonly instance: KubernetesObject;

@@ -1,0 +1,40 @@
+import { pause } from "@slipway/objects/cluster";
+import { isLatestWithdrawn, statusOf } from "../../definition/definition-status.ts";
+import type { KindDefinition } from "../../definition/kind-definition.ts";
+import { nameOf } from "../../release/stored/links.ts";
+
+/** In this time, a GitOps tool usually writes the definitions of one commit, and a server takes up a new schema. In milliseconds. */
+const recentMs = 5_000;
+
+/** Notes which revisions this leader has only just seen. A test's clock does not govern that time. */
+export class Arrivals {
+  readonly #signal: AbortSignal;
+  readonly #onEnd: (name: string) => void;
+  /** By definition. */
+  readonly #seen = new Map<string, { readonly revision: string | undefined; isRecent: boolean }>();
+
+  /** @param onEnd called with the name of a definition when its revision is no longer recent */
+  constructor(signal: AbortSignal, onEnd: (name: string) => void) {
+    this.#signal = signal;
+    this.#onEnd = onEnd;
+  }
+
+  isRecent(definition: KindDefinition): boolean {
+    const name = nameOf(definition);
+    // A revision that is resumed arrives anew.
+    const revision = isLatestWithdrawn(definition) ? undefined : statusOf(definition).revision;
+    const known = this.#seen.get(name);
+    if (known !== undefined && known.revision === revision) return known.isRecent;
+    const seen = { revision, isRecent: true };
+    this.#seen.set(name, seen);
+    void pause(recentMs, this.#signal).then(() => {
+      seen.isRecent = false;
+      if (!this.#signal.aborted) this.#onEnd(name);
+    });
+    return true;
+  }
+
+  forget(name: string): void {
+    this.#seen.delete(name);
+  }
+}

@@ -1,0 +1,218 @@
+import { SlipwayError } from "@slipway/objects";
+import { type DefinitionStatus, statusOf } from "../../definition/definition-status.ts";
+import type { KindDefinition } from "../../definition/kind-definition.ts";
+import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
+import type { FindNested } from "../../preview/instances/preview.ts";
+import { upcomingRevisionOf } from "../../preview/upcoming-revision.ts";
+import type { KindRevisions } from "../../release/decide/assignment.ts";
+import { requestsFor, type Scheduled, schedule } from "../../release/decide/schedule.ts";
+import { treeViewOf } from "../../release/decide/tree-view.ts";
+import type { Member } from "../../release/decide/trees.ts";
+import { type KindWrite, statusesOf } from "../../release/statuses.ts";
+import type { Kind, KindFacts } from "../../release/stored/kind.ts";
+import { latestStatusOf } from "../../release/stored/rollout-status.ts";
+import { describeRejection } from "../../release/view/describe-rejection.ts";
+import { dueTimes } from "../../release/view/forecast.ts";
+import { Arrivals } from "./arrivals.ts";
+import { AwaitedInstances } from "./awaited-instances.ts";
+import type { KindRollouts } from "./kind-rollouts.ts";
+import type { NamespaceCache } from "./namespace-cache.ts";
+
+/** A kind that has a revision, and whose instances have been read. */
+export interface Participant extends Pick<KindFacts, "definition" | "refusal"> {
+  readonly revisions: KindRevisions;
+  readonly rollouts: KindRollouts;
+}
+
+export interface StepResult {
+  readonly outcome: ReconcileOutcome;
+  readonly status: DefinitionStatus;
+  readonly delayMs?: number | undefined;
+}
+
+/** What one step works with. */
+interface Occasion {
+  /** By the name of the definition. Each kind comes after those that it nests. */
+  readonly participants: ReadonlyMap<string, Participant>;
+  /** All of the cluster. */
+  readonly definitions: readonly KindDefinition[];
+  /** Says so if a linked kind is not among them yet. */
+  readonly unread: ReconcileOutcome | undefined;
+  /** Ends a long check early. */
+  readonly isObsolete: () => boolean;
+}
+
+/** What the checks of one step have found about a kind. */
+interface Checked extends Pick<KindFacts, "check"> {
+  /** Whether the instances that no earlier check had covered were checked too. */
+  readonly isSurveyed?: boolean | undefined;
+}
+
+/** Carries out what the scheduler decides about the releases of linked kinds. A kind alone is a release of one. */
+export class ReleaseRunner {
+  readonly #namespaces: NamespaceCache;
+  readonly #arrivals: Arrivals;
+  /** By definition, for its release. */
+  readonly #awaited = new Map<string, AwaitedInstances>();
+
+  /** @param wake called with the name of a definition that needs a step */
+  constructor(namespaces: NamespaceCache, signal: AbortSignal, wake: (name: string) => void) {
+    this.#namespaces = namespaces;
+    this.#arrivals = new Arrivals(signal, wake);
+  }
+
+  /** Takes the next step for each kind that is not refused. The caller stores the statuses in this order; only then do instances move. */
+  async step(occasion: Occasion): Promise<ReadonlyMap<string, StepResult>> {
+    let all = this.#schedule(occasion, new Map());
+    const waiting = this.#awaitCaches(all, occasion);
+    if (waiting === undefined) all = await this.#check(all, occasion);
+    for (const scheduled of occasion.unread === undefined ? all : []) {
+      const awaited = new AwaitedInstances(scheduled);
+      for (const kind of scheduled.release.members) {
+        this.#awaited.set(kind.name, awaited);
+        const { controller } = participantOf(kind, occasion).rollouts;
+        controller.showTrees(treeViewOf(kind, scheduled));
+        if (waiting === undefined) controller.requestVerifications(requestsFor(kind, all));
+      }
+    }
+    if (waiting !== undefined) return waiting;
+    const results = new Map<string, StepResult>();
+    for (const write of statusesOf(all)) results.set(write.kind.name, await finish(write, occasion));
+    return results;
+  }
+
+  /** Whether the change of an instance may lead to the next step. */
+  mayAdvance(name: string, key: string, { controller }: KindRollouts): boolean {
+    const [instance] = controller.kind.instances.summaries([key]);
+    // An ancestor is awaited by the releases of other kinds.
+    return [...new Set(this.#awaited.values())].map((each) => each.mayAdvance(name, key, instance)).includes(true);
+  }
+
+  forget(name: string): void {
+    this.#awaited.delete(name);
+    this.#arrivals.forget(name);
+  }
+
+  #schedule(occasion: Occasion, checks: ReadonlyMap<string, Checked>): readonly Scheduled[] {
+    const { participants, definitions } = occasion;
+    const kinds = [...participants].map(([name, { definition, revisions, rollouts, refusal }]) => ({
+      ...rollouts.factsOf(definition, revisions, !checks.get(name)?.isSurveyed),
+      refusal,
+      isRecent: participants.size > 1 && this.#arrivals.isRecent(definition),
+      check: checks.get(name)?.check,
+    }));
+    const all = [...participants.values()].map(({ rollouts }) => rollouts);
+    return schedule(kinds, {
+      definitions,
+      findNamespace: this.#namespaces.find,
+      nowMs: all[0]?.controller.kind.options.host.now().getTime() ?? 0,
+      informedMs: Math.max(0, ...all.map(({ informedMs = 0 }) => informedMs)),
+      watchingSinceMs: Math.max(0, ...all.map(({ controller }) => controller.watchesChangedAtMs)),
+      hasSeen: (member) => hasSeen(member, occasion),
+    });
+  }
+
+  /** Makes the checks that the scheduler asks for, and asks it again after each. */
+  async #check(first: readonly Scheduled[], occasion: Occasion): Promise<readonly Scheduled[]> {
+    const [checks, early] = [new Map<string, Checked>(), new Set<string>()];
+    for (let all = first; ; all = this.#schedule(occasion, checks)) {
+      const step = all.map((each) => each.step).find((each) => each.do === "check" && !early.has(each.kind.name));
+      if (step?.do !== "check") return all;
+      const { kind, keys, mayReject } = step;
+      const { rollouts, revisions } = participantOf(kind, occasion);
+      const failures = await rollouts.check(keys, revisions, {
+        isObsolete: occasion.isObsolete,
+        findNested: nestedAmong(occasion),
+      });
+      const rejection = failures.length > 0 ? describeRejection(failures, keys.length) : undefined;
+      if (!mayReject) checks.set(kind.name, { ...checks.get(kind.name), isSurveyed: true });
+      else if (rejection !== undefined && isEarly(kind, all)) early.add(kind.name);
+      else checks.set(kind.name, { check: { rejection } });
+    }
+  }
+
+  /** The results while a cache is being filled. Without the right to read Namespaces, kinds without stages see no windows. */
+  #awaitCaches(all: readonly Scheduled[], { unread }: Occasion): ReadonlyMap<string, StepResult> | undefined {
+    const { isComplete, isForbidden, failure } = this.#namespaces.store;
+    let outcome = unread;
+    if (!isForbidden && (!isComplete || failure !== undefined))
+      outcome = reconciling("Waiting", failure ?? "reading the Namespaces");
+    if (isForbidden && all.some(({ release }) => release.settings.hasStages && release.trees.length > 0))
+      outcome = stalled(
+        "NotAllowed",
+        `rollout.stages: ${failure}. Upgrade the controller's roles with: slipway install --kinds`,
+      );
+    const busy = all.flatMap(({ release }) => release.kinds);
+    if (outcome === undefined || busy.length === 0) return undefined;
+    const result = { outcome, status: {}, delayMs: outcome.state === "stalled" ? 5_000 : 250 };
+    return new Map(busy.map(({ name }) => [name, result]));
+  }
+}
+
+async function finish(write: KindWrite, occasion: Occasion): Promise<StepResult> {
+  const { kind, status, outcome, isStable, delayMs } = write;
+  const { rollouts, revisions, definition } = participantOf(kind, occasion);
+  await rollouts.reserve(write, revisions, occasion.isObsolete);
+  const due = dueTimes(write);
+  rollouts.controller.showDue(due);
+  // A record must not forget a kind that is still being read.
+  const rollout = occasion.unread === undefined ? status : latestStatusOf(kind.definition);
+  return {
+    outcome,
+    status: { rollout, completedRevisions: completedAfter(definition, revisions, isStable) },
+    // A time that an instance names passes even while the rollout waits for something else.
+    delayMs: delayMs ?? (due.size > 0 ? 60_000 : undefined),
+  };
+}
+
+/** Whether a failed check has to be repeated later, because the server may not have taken up the schema of a nested kind yet. */
+function isEarly({ nested, isSaved }: Kind, all: readonly Scheduled[]): boolean {
+  return (
+    !isSaved && all.some(({ release }) => release.members.some((each) => each.isRecent && nested.includes(each.name)))
+  );
+}
+
+function hasSeen(member: Member, occasion: Occasion): boolean {
+  const controllerOf = ({ kind }: Member) => participantOf(kind, occasion).rollouts.controller;
+  return controllerOf(member).hasSeen(
+    member.instance.key,
+    member.children.flatMap((each) => controllerOf(each).kind.instances.packed(each.instance.key) ?? []),
+    () => member.tree.flatMap((each) => (each === member ? [] : controllerOf(each).childrenOf(each.instance.key))),
+  );
+}
+
+function participantOf({ name }: Kind, { participants }: Occasion): Participant {
+  return participants.get(name) as Participant; // the kinds are made from them
+}
+
+/** A nested kind is linked, so its caches are at hand. */
+function nestedAmong({ participants }: Occasion): FindNested {
+  return async (ref) => {
+    const found = [...participants.values()].find(
+      ({ definition: { spec } }) => spec.group === ref.group && spec.kind === ref.kind,
+    );
+    if (found === undefined) return undefined;
+    const { definition, revisions, rollouts } = found;
+    const { kind } = rollouts.controller;
+    if (kind.failure !== undefined) throw new SlipwayError(kind.failure, { code: "READ_FAILED" });
+    const stored = [...revisions.revisions.keys()];
+    return {
+      kind,
+      revisionFor: async (instance) =>
+        revisions.revisions.get(upcomingRevisionOf(instance, definition, revisions, stored)),
+    };
+  };
+}
+
+/** The completed revisions that are stored or that a restore may bring back, the newest last. Any other counts as abandoned. */
+function completedAfter(
+  definition: KindDefinition,
+  { latest, stable, revisions, withdrawn, recorded }: KindRevisions,
+  isComplete: boolean,
+): readonly string[] {
+  const known = new Set([...revisions.keys(), stable, ...recorded.map(({ revision }) => revision)]);
+  const earlier = (statusOf(definition).completedRevisions ?? []).filter(
+    (each) => known.has(each) && !withdrawn.includes(each) && !(isComplete && each === latest),
+  );
+  return [...earlier, ...(isComplete ? [latest] : [])];
+}

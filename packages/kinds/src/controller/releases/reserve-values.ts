@@ -1,0 +1,61 @@
+import type { Reader } from "@slipway/deploy/engine";
+import { byCodeUnit, type KubernetesObject } from "@slipway/objects";
+import { keyOf } from "@slipway/objects/facts";
+import type { Revision } from "../../definition/revision.ts";
+import type { RunningKind } from "../../instances/cache/running-kind.ts";
+import type { InstanceController } from "../../instances/instance-controller.ts";
+import { prepareIfValid } from "../../instances/targets.ts";
+import { judgeWish, take, wasApplied } from "../../instances/unique/request-values.ts";
+import { findUnmarked, markedIn, renderWith } from "../../instances/unique/upcoming-values.ts";
+import { idOf, instanceNameOf } from "../../record/grant.ts";
+import { showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
+import type { KindRevisions } from "../../release/decide/assignment.ts";
+
+/** Gives all instances, also paused and held ones, the values that the latest revision is the first to mark. The oldest goes first. */
+export async function reserveForAll(
+  { latest, revisions }: KindRevisions,
+  controller: InstanceController,
+  isObsolete: () => boolean,
+): Promise<void> {
+  const [{ kind }, next] = [controller, revisions.get(latest)];
+  if (next === undefined || !kind.state.definition.spec.hasUniqueValues) return;
+  const behind = kind.instances
+    .summaries()
+    .filter(({ revision, reason }) => revision !== latest && reason !== "RenderFailed")
+    .map(({ key, revision }) => ({
+      key,
+      revision,
+      rank: `${kind.instances.get(key)?.metadata.creationTimestamp} ${key}`,
+    }))
+    .sort((a, b) => byCodeUnit(a.rank, b.rank));
+  for (const { key, revision } of behind) {
+    if (isObsolete()) return;
+    const [instance, running] = [kind.instances.get(key), revisions.get(revision)];
+    if (instance && running) await reserveValues(instance, { running, next }, kind, controller.reader);
+  }
+}
+
+/** Gives an instance the values that its children have live, and that only the next revision marks. */
+async function reserveValues(
+  instance: KubernetesObject,
+  { running, next }: Readonly<Record<"running" | "next", Revision>>,
+  kind: RunningKind,
+  reader: Reader,
+): Promise<void> {
+  const marked = markedIn(await renderWith(next, instance, kind, reader));
+  const granted = kind.options.grants?.valuesOf(idOf(instanceNameOf(instance, kind.name))) ?? [];
+  const hasAll = marked.flatMap(({ body }) => uniqueValuesOf(body)).every((value) => granted.includes(value));
+  const present = hasAll ? undefined : await renderWith(running, instance, kind, reader);
+  if (present === undefined) return;
+  const { targets } = prepareIfValid(present);
+  const upcoming = findUnmarked(targets, marked);
+  for (const { key, ref: child, body } of targets) {
+    const live = present.cached.find((each) => keyOf(each) === key);
+    if (live === undefined || !wasApplied(live, instance)) continue;
+    for (const value of upcoming.get(key) ?? []) {
+      if (showsValue(body, value) && !showsValue(live, value)) continue; // an edit that is not applied
+      const wish = { instance: instanceNameOf(instance, kind.name), value, child, live, predatesMark: true };
+      await take(await judgeWish({ ...wish, isReserved: true }, instance, kind), kind);
+    }
+  }
+}

@@ -1,0 +1,26 @@
+import { expect, test } from "vitest";
+import { rolloutInstanceOf } from "../../release/stored/instance.ts";
+import { RevisionEffects } from "./revision-effects.ts";
+
+const plain = "All children are ready";
+const growing = `${plain}. StatefulSet/a/x: new claims data-x-* can grow to 3Gi only once they are bound`;
+
+const readyWith = (message: string) =>
+  rolloutInstanceOf({
+    apiVersion: "acme.example/v1",
+    kind: "Vault",
+    metadata: { namespace: "a", name: "x", uid: "1", generation: 1 },
+    status: { revision: "old", conditions: [{ type: "Ready", status: "True", observedGeneration: 1, message }] },
+  });
+
+test.for([
+  { at: growing, later: plain, again: true },
+  { at: growing, later: growing, again: false },
+  { at: plain, later: growing, again: false },
+])("an instance is checked again only if work that it reported has ended: %j", ({ at, later, again }) => {
+  const effects = new RevisionEffects("new");
+  effects.note([readyWith(at)], { unaffected: new Set(), failures: [] });
+  const instances = [readyWith(later)];
+  effects.forgetOutdated(instances);
+  expect(effects.isChecked("a/x")).toBe(!again);
+});

@@ -1,0 +1,62 @@
+import type { RolloutStatus } from "../../definition/definition-status.ts";
+import type { CheckResult } from "../../preview/check-revision.ts";
+import type { RolloutInstance } from "../../release/stored/instance.ts";
+import type { Effects } from "../../release/stored/kind.ts";
+
+type Work = "going on" | "ready" | `ready, but ${string}` | "stalled" | "paused";
+
+function workOf({ isReady, notes, isActive, stall }: RolloutInstance): Work {
+  if (isReady) return notes === undefined ? "ready" : `ready, but ${notes}`;
+  if (!isActive) return "paused";
+  return stall === undefined ? "going on" : "stalled";
+}
+
+/** Whose children one revision changes, as far as this leader has checked. */
+export class RevisionEffects {
+  readonly revision: string;
+  readonly unaffected: Set<string>;
+  readonly byInstance: Map<string, Effects> = new Map();
+  /** The state in which each instance was checked. */
+  readonly #checked = new Map<string, { readonly specId: string | undefined; readonly work: Work }>();
+
+  constructor(revision: string, stored?: RolloutStatus) {
+    this.unaffected = new Set(stored?.revision === revision ? stored.unchanged : []);
+    this.revision = revision;
+  }
+
+  note(instances: readonly RolloutInstance[], { unaffected, effects }: CheckResult): void {
+    const shared = new Map<string, Effects>();
+    for (const instance of instances) {
+      const { key, specId } = instance;
+      this.#checked.set(key, { specId, work: workOf(instance) });
+      this.unaffected[unaffected.has(key) ? "add" : "delete"](key);
+      const found = effects?.get(key);
+      const text = JSON.stringify(found);
+      if (found === undefined) this.byInstance.delete(key);
+      else this.byInstance.set(key, shared.get(text) ?? found);
+      if (found !== undefined && !shared.has(text)) shared.set(text, found);
+    }
+  }
+
+  /**
+   * An edit may alter what the revision changes in an instance that has yet to move. And what a check has found in an instance
+   * that was not ready, or had more to say, may have been unfinished work of its present revision, so it holds only until that ends.
+   */
+  forgetOutdated(instances: readonly RolloutInstance[]): void {
+    for (const instance of instances) {
+      const { key, revision, specId } = instance;
+      if (revision === this.revision) continue;
+      const checked = this.#checked.get(key);
+      const work = workOf(instance);
+      const isInDoubt = checked?.work !== "ready" && !this.unaffected.has(key);
+      const hasSettled = isInDoubt && work !== "going on" && work !== checked?.work;
+      if (checked?.specId === specId && !hasSettled) continue;
+      this.unaffected.delete(key);
+      this.#checked.delete(key);
+    }
+  }
+
+  isChecked(key: string): boolean {
+    return this.#checked.has(key);
+  }
+}

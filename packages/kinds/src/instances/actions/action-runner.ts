@@ -1,0 +1,227 @@
+import type { Target } from "@slipway/deploy";
+import { createTarget } from "@slipway/deploy/engine";
+import {
+  formatReference,
+  formatTime,
+  type KubernetesObject,
+  type ObjectKey,
+  SlipwayError,
+  shorten,
+} from "@slipway/objects";
+import { isCompleteJob, isHook, isInstance, isVerification, keyOf } from "@slipway/objects/facts";
+import {
+  type ActionRecord,
+  actionRecordAnnotation,
+  actionRecordOf,
+  formatActions,
+  isOfRelease,
+  type RecordedRun,
+  withoutRun,
+  withRun,
+} from "../../record/action-record.ts";
+import { renamedAttempt, runOf, verifyingAttempt } from "../../record/hook-run.ts";
+import { faultOf, isRetriedSilently, unlessRefused } from "../cluster/faults.ts";
+import { confirmInstance } from "../cluster/instance-writer.ts";
+import type { PassContext } from "../context.ts";
+import { isAwaited, type RunnableHook } from "../hooks/hook-ids.ts";
+import { HookObjects } from "../hooks/hook-objects.ts";
+import { isProvisional } from "../render/extent.ts";
+import { describeError } from "../status/refusals.ts";
+import { briefFaultMs, diagnosisMs, stoppingMs, type Wait } from "../timing.ts";
+import { type ActionStep, stepsOfAction } from "./action-steps.ts";
+import { advanceNested } from "./nested-action.ts";
+import { limitVerification, type StepWait } from "./verification-limits.ts";
+
+/** A run that has ended in this pass. */
+interface Ended extends Pick<StepWait, "repeatInMs"> {
+  readonly run: RecordedRun;
+  readonly failure: string | undefined;
+}
+
+/**
+ * Runs one request at a time. A run is recorded before its object is created, and the object names its run, so the process may die
+ * at any write.
+ */
+export class ActionRunner {
+  readonly objects: HookObjects;
+  readonly ended: Ended[] = [];
+  readonly #context: PassContext;
+  /** Whether this pass has recorded the run's present step, so that no earlier one can have created its object. */
+  #isStepNew = false;
+
+  constructor(context: PassContext) {
+    this.#context = context;
+    this.objects = new HookObjects({ ...context, waitedMs: this.#sinceMs(this.running?.startTime) });
+  }
+
+  /** @throws {SlipwayError} `DATA_FORMAT_TOO_NEW` */
+  get record(): ActionRecord {
+    const record = actionRecordOf(this.#context.writer.instance);
+    if (record !== undefined) return record;
+    const fact = "has a newer format than this controller knows. Upgrade the controller.";
+    throw new SlipwayError(`the annotation ${actionRecordAnnotation} ${fact}`, { code: "DATA_FORMAT_TOO_NEW" });
+  }
+
+  get running(): RecordedRun | undefined {
+    return this.record.runs.find(({ state }) => state === "Running");
+  }
+
+  async begin(run: RecordedRun, steps: readonly ActionStep[]): Promise<Wait | undefined> {
+    const keys = steps.map(({ target }) => target.key);
+    await this.#save({ ...run, state: "Running", startTime: this.#now(), steps: keys });
+    return this.advance(steps);
+  }
+
+  /** @param repeatInMs present if the run has no result. That of a release then leaves no trace. */
+  async end(run: RecordedRun, failure?: string, repeatInMs?: number): Promise<undefined> {
+    const { secrets, kind } = this.#context;
+    const message = failure && shorten(secrets.mask(failure), 500).toWellFormed();
+    this.ended.push({ run, failure: message, repeatInMs });
+    if (repeatInMs !== undefined && isOfRelease(run)) return this.endVerification();
+    const state = message === undefined ? "Succeeded" : "Failed";
+    await this.#save({ ...run, state, message, completionTime: this.#now() });
+    const text = `The action ${run.action} has ${message === undefined ? "succeeded" : `failed: ${message}`}`;
+    await kind.recordEvent(
+      this.#context.writer.instance,
+      message === undefined ? "Normal" : "Warning",
+      `Action${state}`,
+      text,
+    );
+  }
+
+  /** Ends a running verification without a result, and deletes its objects. */
+  async endVerification(): Promise<undefined> {
+    const run = this.running;
+    if (run === undefined || !isVerification(run.action)) return;
+    for (const live of this.objects.started)
+      if (runOf(live, this.#context.parent.object)?.id === run.id) await this.objects.delete(live).catch(unlessRefused);
+    if (isOfRelease(run)) await this.#store(withoutRun(this.record, run));
+    else await this.#save({ ...run, state: "Skipped", message: "it has made way for a change of the instance" });
+  }
+
+  /**
+   * Takes the running action as far as it goes. Returns what it waits for, or `undefined` if none runs any more.
+   *
+   * @param given its steps. @default those of the render
+   */
+  async advance(given?: readonly ActionStep[]): Promise<Wait | undefined> {
+    for (let run = this.running; run !== undefined; run = this.running) {
+      const [key, ...steps] = run.steps ?? [];
+      let wait = key === undefined ? undefined : await this.#advanceStep(run, key as ObjectKey, given); // it is only compared
+      if (wait !== undefined && isVerification(run.action))
+        wait = limitVerification(
+          wait,
+          this.#sinceMs(run.startTime),
+          this.#context.kind.deadlineMs,
+          this.#context.host.now(),
+        );
+      if (wait?.hasFailed === false) return wait;
+      if (wait !== undefined || steps.length === 0) await this.end(run, wait?.message, wait?.repeatInMs);
+      else await this.#save({ ...run, steps, isStarted: undefined, isRenamed: undefined });
+    }
+    return undefined;
+  }
+
+  async #advanceStep(
+    run: RecordedRun,
+    key: ObjectKey,
+    steps = stepsOfAction(run.action, this.#context),
+  ): Promise<StepWait | undefined> {
+    const step = steps.find(({ target }) => target.key === key) ?? this.#unrendered(run, key);
+    if (step === undefined) {
+      const { rendered } = this.#context;
+      return { message: rendered.needs ?? "its objects are no longer rendered", hasFailed: !isProvisional(rendered) };
+    }
+    try {
+      if (!step.isNested) return await this.#advanceObject(run, step.target);
+      if (!run.isStarted) await confirmInstance(this.#context.writer, this.#context.kind);
+      const wait = await advanceNested(run, step.target.ref, this.#context);
+      await this.#noteStart(run, wait);
+      return wait;
+    } catch (error) {
+      if (isRetriedSilently(error) || this.#context.signal.aborted) throw error;
+      // A quota counts the previous Job for a moment, and a server that has just started refuses everybody.
+      const fault = faultOf(error);
+      const mayPass =
+        run.isStarted || fault === "outage" || (fault !== undefined && this.#sinceMs(run.startTime) < briefFaultMs);
+      return { message: describeError(step.target, error), hasFailed: !mayPass, recheckMs: diagnosisMs };
+    }
+  }
+
+  /** What has been started may finish, although the render has dropped it since. */
+  #unrendered({ id, isStarted }: RecordedRun, key: ObjectKey): ActionStep | undefined {
+    const live = this.objects.at(key);
+    if (live === undefined || !(isStarted || runOf(live, this.#context.parent.object)?.id === id)) return undefined;
+    return { target: createTarget(live), isNested: isInstance(live) && !isHook(live) };
+  }
+
+  async #advanceObject(run: RecordedRun, rendered: Target): Promise<StepWait | undefined> {
+    const { parent, deleted = [] } = this.#context;
+    const hook = hookOf(run, rendered);
+    const { key, ref } = hook.target;
+    const isOfRun = (live: KubernetesObject): boolean =>
+      keyOf(live) === key && runOf(live, parent.object)?.id === run.id;
+    const fails = (fact: string): Wait => ({ message: `${formatReference(ref)} ${fact}`, hasFailed: true });
+    if (deleted.some((job) => isOfRun(job) && isCompleteJob(job))) return undefined;
+    await this.objects.refresh(hook.target);
+    const old = this.objects.at(key);
+    if (!run.isStarted && !deleted.some(isOfRun) && !(old && isOfRun(old))) {
+      // A leader may have died after creating it, and Kubernetes collects the objects of an instance that is being deleted.
+      if (!old && !this.#isStepNew && parent.object.metadata.deletionTimestamp !== undefined)
+        return fails("is not created, because it may have run before the instance was deleted");
+      if (this.objects.isForeign(hook.target, false)) return fails("already exists, and is not this instance's");
+      if (old && isAwaited(rendered) && !run.isRenamed && (await this.objects.isLasting(old))) {
+        if (this.#context.rendered.ruleOf?.(old))
+          return fails(
+            "is kept from an earlier run, and readyWhen cannot judge a successor with another name. The kind has to use its setting readiness",
+          );
+        const renamed = { ...run, isRenamed: true };
+        await this.#save(renamed);
+        return this.#advanceObject(renamed, rendered);
+      }
+      await confirmInstance(this.#context.writer, this.#context.kind);
+      const wait = await this.objects.start(hook);
+      if (wait !== undefined) return wait;
+    }
+    const live = this.objects.at(key);
+    const gone = { ...fails("was deleted before its result was known"), repeatInMs: diagnosisMs };
+    if (live === undefined || !isOfRun(live)) return gone;
+    const wait = await this.objects.judge(hook, live);
+    await this.#noteStart(run, wait);
+    if (wait === undefined || live.metadata.deletionTimestamp === undefined) return wait;
+    const recheckMs = stoppingMs - this.#sinceMs(live.metadata.deletionTimestamp);
+    return recheckMs > 0
+      ? { message: `${formatReference(ref)} is being deleted`, hasFailed: false, live, recheckMs }
+      : gone;
+  }
+
+  async #noteStart(run: RecordedRun, wait: Wait | undefined): Promise<void> {
+    if (!run.isStarted && wait?.hasFailed === false) await this.#save({ ...run, isStarted: true });
+  }
+
+  #save(run: RecordedRun): Promise<void> {
+    this.#isStepNew = true;
+    return this.#store(withRun(this.record, run));
+  }
+
+  #store(record: ActionRecord): Promise<void> {
+    const { writer } = this.#context;
+    return writer.annotate({ [actionRecordAnnotation]: formatActions(record, writer.instance) });
+  }
+
+  #sinceMs(time: string | undefined): number {
+    return this.#context.host.now().getTime() - Date.parse(time ?? "") || 0;
+  }
+
+  #now(): string {
+    return formatTime(this.#context.host.now());
+  }
+}
+
+function hookOf({ id, action, isRenamed }: RecordedRun, target: Target): RunnableHook {
+  const attempt = isVerification(action) ? verifyingAttempt : id;
+  const hook = { event: "action", id, attempt, target, deletePolicies: ["before-hook-creation"] } as const;
+  if (!isRenamed) return hook;
+  const metadata = { ...target.body.metadata, name: `${target.ref.name.slice(0, 52)}-${id}` };
+  return { ...hook, attempt: renamedAttempt, target: createTarget({ ...target.body, metadata }) };
+}

@@ -1,0 +1,74 @@
+/**
+ * Keeps a parent's hooks apart from the actions of the nested instances that it offers. The parent notes its hook on them. The
+ * note and the start of a run are conditional writes of the same object, so the API server decides which is first.
+ */
+import { formatReference, formatTime, type KubernetesObject, textAt } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { actionRunsOf, isInstance, metadataPatch } from "@slipway/objects/facts";
+import { controllerManager } from "../../definition/names.ts";
+import { jsonAnnotationOf } from "../../definition/rollout-record.ts";
+import { runningActionOf } from "../../record/action-record.ts";
+import { isManagedBy } from "../../record/owners.ts";
+import { ifForbidden, isRefusal } from "../cluster/faults.ts";
+import { noteWritten, type PassContext } from "../context.ts";
+import { actionsIn } from "../render/action-marks.ts";
+import type { Wait } from "../timing.ts";
+import { stepsOfAction } from "./action-steps.ts";
+
+const annotation = "slipway/parent-hook";
+const format = 1;
+
+/** A parent that is paused or gone does not remove its note, which therefore lapses so long after its deadline. */
+const lapseMs = 3_600_000;
+
+export const parentHookWait: Wait = { message: "it starts when the hook of its parent has finished", hasFailed: false };
+
+/** Whether a hook of its parent is due or running. */
+export function awaitsParentHook(instance: KubernetesObject, now: Date): boolean {
+  const note = jsonAnnotationOf(instance, annotation);
+  if (note?.format !== format || note.uid !== instance.metadata.uid) return false;
+  return now.getTime() < Date.parse(textAt(note, "deadline")) + lapseMs;
+}
+
+/** Keeps the nested instances from beginning actions, and returns the wait for one that has begun. */
+export async function announceHook(context: PassContext): Promise<Wait | undefined> {
+  const { rendered, parent, client, host, kind, signal } = context;
+  const steps = actionsIn(rendered.actionMarks?.filter(({ isNested }) => isNested))
+    .flatMap((action) => stepsOfAction(action, context))
+    .filter(({ isNested }) => isNested);
+  let wait: Wait | undefined;
+  for (const ref of new Map(steps.map(({ target }) => [target.key, target.ref])).values()) {
+    const live = await client.get(ref, { signal }).catch(ifForbidden(() => undefined));
+    if (live === undefined || !isManagedBy(parent, live)) continue;
+    const deadline = formatTime(new Date(host.now().getTime() + kind.deadlineMs));
+    if (!awaitsParentHook(live, host.now()))
+      await writeNote(live, JSON.stringify({ format, uid: live.metadata.uid, deadline }), context);
+    const run = runningActionOf(live);
+    if (run === undefined) continue;
+    const reported = actionRunsOf(live).find(({ state }) => state === "Running")?.message;
+    const message = `it starts when the action ${run.action} of ${formatReference(ref)} has finished`;
+    wait ??= { message: reported ? `${message}: ${reported}` : message, hasFailed: false };
+  }
+  return wait;
+}
+
+/** Lets the nested instances begin actions again. */
+export async function withdrawHook(context: PassContext): Promise<void> {
+  const { cached, written, parent } = context;
+  for (const live of new Map([...cached, ...written].map((each) => [each.metadata.uid, each])).values()) {
+    if (live.metadata.annotations?.[annotation] !== undefined && isInstance(live) && isManagedBy(parent, live))
+      await writeNote(live, undefined, context);
+  }
+}
+
+/** A hook does not fail because admission refuses the note. */
+async function writeNote(live: KubernetesObject, note: string | undefined, context: PassContext): Promise<void> {
+  const { client, signal } = context;
+  const { [annotation]: _, ...others } = live.metadata.annotations ?? {};
+  const patch = metadataPatch(live, { annotations: note === undefined ? others : { ...others, [annotation]: note } });
+  try {
+    noteWritten(await client.patch(refOf(live), patch, { fieldManager: controllerManager, signal }), context);
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+  }
+}

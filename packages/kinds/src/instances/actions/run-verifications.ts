@@ -1,0 +1,151 @@
+/** Runs the verifications that a release asks of an instance, as actions, and keeps their results. */
+
+import { conditionOf, formatReference, objectAt, textAt } from "@slipway/objects";
+import { hasEnded, isVerification } from "@slipway/objects/facts";
+import { hashOf } from "../../definition/hash.ts";
+import { isOfRelease, releasePrefix } from "../../record/action-record.ts";
+import type { Findings } from "../../record/findings.ts";
+import {
+  idOfSubject,
+  unanswered,
+  type Verification,
+  type VerificationRequest,
+  verificationsOf,
+  withResult,
+} from "../../record/verifications.ts";
+import { type PassContext, renderContext } from "../context.ts";
+import { formsOfVerifications } from "../hooks/declare-hooks.ts";
+import { childrenNamedBy } from "../hooks/hook-needs.ts";
+import { listsAll } from "../render/extent.ts";
+import { prepareIfValid } from "../targets.ts";
+import { diagnosisMs, type Wait } from "../timing.ts";
+import type { ActionRunner } from "./action-runner.ts";
+import { type ActionStep, stepsOfAction } from "./action-steps.ts";
+
+/** How many verifications keep their results although the instance's revision does not have them. */
+const maxUnoffered = 20;
+
+export class Verifications {
+  readonly #runner: ActionRunner;
+  readonly #context: PassContext;
+  readonly #request: VerificationRequest | undefined;
+
+  constructor(runner: ActionRunner, context: PassContext) {
+    this.#runner = runner;
+    this.#context = context;
+    this.#request = isAsReported(context) ? context.verifying?.request : undefined;
+  }
+
+  /** What the status is to say, with the runs that have ended in this pass. */
+  get all(): readonly Verification[] {
+    const { host, verifying } = this.#context;
+    const [request, nowMs] = [this.#request, host.now().getTime()];
+    const all = new Map(withForms(this.#context).map((each) => [each.name, each]));
+    for (const { run, failure, repeatInMs } of this.#runner.ended.filter(({ run }) => isVerification(run.action))) {
+      const { action: name } = run;
+      const stored = all.get(name) ?? { name };
+      if (request === undefined || !isOfRelease(run)) {
+        // A pass by hand proves nothing, but it lets the release try again.
+        if (failure === undefined && stored.after?.failure !== undefined)
+          all.set(name, { ...stored, after: undefined });
+      } else if (repeatInMs !== undefined)
+        all.set(name, {
+          ...stored,
+          postponed: { why: failure ?? "", untilMs: nowMs + repeatInMs, isBrief: repeatInMs <= diagnosisMs },
+        });
+      else all.set(name, withResult(stored, request.when, { ...request.subject, failure, endMs: nowMs }));
+    }
+    const isWithdrawn = (name: string): boolean => verifying !== undefined && !verifying.request?.names.includes(name);
+    return [...all.values()].map((each) => (isWithdrawn(each.name) ? { ...each, postponed: undefined } : each));
+  }
+
+  /** Takes the running action as far as it goes, unless it is a verification that a change has overtaken. */
+  async advance(): Promise<Wait | undefined> {
+    const [run, request] = [this.#runner.running, this.#request];
+    if (run === undefined || !isVerification(run.action)) return this.#runner.advance();
+    if (!isAsReported(this.#context)) return this.#runner.endVerification();
+    if (!isOfRelease(run)) return this.#runner.advance();
+    if (this.#context.verifying === undefined)
+      return { message: "the controller has yet to read its release", hasFailed: false, recheckMs: 1_000 };
+    if (request === undefined || run.request !== idOf(request)) return this.#runner.endVerification();
+    const steps = await this.#stepsOf(run.action);
+    return this.#runner.advance(typeof steps === "string" ? [] : steps);
+  }
+
+  /** Begins one run at most. */
+  async beginNext(): Promise<Wait | undefined> {
+    const [runner, request, all, { host, parent }] = [this.#runner, this.#request, this.all, this.#context];
+    if (request === undefined) return undefined;
+    const dueInMs = (name: string): number =>
+      (all.find((each) => each.name === name)?.postponed?.untilMs ?? 0) - host.now().getTime();
+    const [action] = unanswered(request, all).toSorted((a, b) => dueInMs(a) - dueInMs(b));
+    if (action === undefined) return undefined;
+    // A result is safe only in the status, so the pass that has found one writes nothing else first.
+    const recheckMs = runner.ended.length > 0 ? 1 : dueInMs(action);
+    if (recheckMs > 0) return { message: "it is about to start", hasFailed: false, recheckMs };
+
+    const id = hashOf(parent.object.metadata.uid ?? "", `${runner.record.serial}`).slice(0, 10);
+    const run = { id, action, request: idOf(request), state: "Waiting" } as const;
+    const steps = await this.#stepsOf(action);
+    if (typeof steps === "string") return runner.end(run, steps);
+    return runner.begin(run, steps);
+  }
+
+  /** Returns a text if the verification cannot pass. */
+  async #stepsOf(name: string): Promise<readonly ActionStep[] | string> {
+    const own = stepsOfAction(name, this.#context);
+    if (own.length > 0) return own;
+    const { parent, secrets, kind, reader, verifying, recorded } = this.#context;
+    const revision = verifying?.latest;
+    const cached = kind.children.of(parent);
+    const next = revision && (await renderContext({ parent, secrets, revision, cached }, kind, { reader }));
+    if (next === undefined || "state" in next) return next?.message ?? "its revision is not stored";
+    const { targets, order, invalid } = prepareIfValid(next);
+    const steps = invalid === undefined ? stepsOfAction(name, next) : [];
+    if (steps.length === 0)
+      return invalid ?? "the render no longer has it. If that is meant, publish its kind without it";
+    const needs = steps.flatMap(({ target }) => [...childrenNamedBy(target, targets, order)]);
+    const missing = targets.find(({ key }) => needs.includes(key) && !recorded.has(key));
+    return missing ? `it needs ${formatReference(missing.ref)}, which comes with the new revision` : steps;
+  }
+
+  /** The instance stays ready, and says which verifications have failed in their last runs. */
+  get findings(): Findings {
+    return this.all.flatMap(({ name, form }) => {
+      const last = this.#runner.record.runs.findLast((run) => run.action === name && hasEnded(run));
+      const message = last?.message?.replace(/\.$/, "") ?? "";
+      return form !== undefined && last?.state === "Failed" ? { reason: "VerificationFailed", name, message } : [];
+    });
+  }
+}
+
+/** The stored verifications, with the forms that the render has. */
+export function withForms({ rendered, parent, revision }: PassContext): readonly Verification[] {
+  const stored = verificationsOf(parent.object);
+  if (!listsAll(rendered)) return stored;
+  const forms = new Map(formsOfVerifications(rendered.actionMarks));
+  // A fault elsewhere in the tree can make a verification vanish. Only an edit, or a revision that was known to lack it, removes one that has passed.
+  const last = objectAt(parent.object, "status", "reconciled");
+  for (const { name, form, before } of last.generation === parent.object.metadata.generation ? stored : []) {
+    const isExpected = last.revision === revision.name || before?.target?.includes(revision.name);
+    if (isExpected && form !== undefined && before !== undefined && before.failure === undefined && !forms.has(name))
+      forms.set(name, form);
+  }
+  const others = stored.filter(({ name, before, postponed }) => !forms.has(name) && (before ?? postponed));
+  return [
+    ...Array.from(forms, ([name, form]) => ({ ...stored.find((each) => each.name === name), name, form })),
+    ...others.slice(-maxUnoffered).map((each) => ({ ...each, form: undefined, after: undefined })),
+  ];
+}
+
+/** A request is about the instance that the release has seen. An edit or an undo may have come since. */
+function isAsReported({ parent: { object }, revision }: PassContext): boolean {
+  return (
+    conditionOf(object, "Ready")?.observedGeneration === object.metadata.generation &&
+    textAt(object, "status", "revision") === revision.name
+  );
+}
+
+function idOf({ when, subject }: VerificationRequest): string {
+  return `${releasePrefix}${when} ${idOfSubject(subject)}`;
+}

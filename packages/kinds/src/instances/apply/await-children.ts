@@ -1,0 +1,82 @@
+import type { Change } from "@slipway/deploy";
+import { findPodTrouble, storedFindingsOf } from "@slipway/deploy/engine";
+import { builtInScope, formatObjectKey, type KubernetesObject } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { isCustom, isJob, managedFieldsOf } from "@slipway/objects/facts";
+import { simulatedAnnotation } from "../../definition/names.ts";
+import type { ChildRecords } from "../../record/children.ts";
+import type { Finding, Findings } from "../../record/findings.ts";
+import { listsAll } from "../render/extent.ts";
+import { diagnosisMs, unwatched, type Wait } from "../timing.ts";
+import type { Written } from "./write-children.ts";
+
+/** The children of a pass once each is judged. */
+export interface Judged extends Written {
+  /** The child that keeps the instance from being ready. */
+  readonly waitingFor: Wait | undefined;
+}
+
+export async function awaitChildren(written: Written): Promise<Judged> {
+  const { plan, predecessors, readiness, leaving, awaitsHook } = written;
+  const [running] = [...predecessors.values()].flat();
+  const wait = await readiness.findWait(plan.targets, leaving);
+  if (wait === undefined && awaitsHook)
+    return { ...written, waitingFor: { message: "its hooks have to run first", hasFailed: false } };
+  return { ...written, waitingFor: wait?.hasFailed ? wait : (running ?? wait) };
+}
+
+export function findUnready({ plan, readiness, waitingFor }: Judged): Findings {
+  if (waitingFor === undefined) return plan.changes.some(isLeftToForeignAutoscaler) ? [unwatched] : [];
+  const { message, hasFailed, live, recheckMs } = waitingFor;
+  const child = live && refOf(live);
+  const findings: Finding[] = [{ reason: hasFailed ? "ChildFailed" : "ChildNotReady", child, message, recheckMs }];
+  if (hasFailed && child && isJob(child)) findings.push({ reason: "JobFailed", child });
+  // A verdict also expires while another finding leads.
+  return readiness.recheckMs === undefined ? findings : [...findings, { ...unwatched, recheckMs: readiness.recheckMs }];
+}
+
+/**
+ * Names the trouble of other pods than those of the awaited child, also where an operator calls its object ready. Pods are not
+ * watched, so they are read only after a wait, for a failing condition, and until a known trouble is over.
+ */
+export async function findOtherPodTrouble(judged: Judged, children: ChildRecords): Promise<Findings> {
+  const { plan, live, waitingFor, readiness, context } = judged;
+  const { parent, reader, signal, waitedMs = 0 } = context;
+  const known = storedFindingsOf(parent.object).flatMap(({ reason, child }) =>
+    reason === "PodTrouble" && child ? formatObjectKey(child) : [],
+  );
+  const findings: Finding[] = [];
+  for (const { key, ref } of plan.targets) {
+    if (waitedMs < diagnosisMs && children.get(key)?.failing === undefined && !known.includes(key)) continue;
+    const child = live.get(key);
+    if (child === undefined || child.metadata.uid === waitingFor?.live?.metadata.uid) continue;
+    if (!isCustom(child) && (readiness.isReady(key) || !readiness.has(key))) continue;
+    const message = await findPodTrouble(child, reader, { signal });
+    if (message !== undefined) findings.push({ reason: "PodTrouble", child: ref, message }, unwatched);
+  }
+  return findings;
+}
+
+function isLeftToForeignAutoscaler(change: Change): boolean {
+  const left = "left" in change ? (change.left ?? []) : [];
+  return change.target.isAutoscaled !== true && left.some(({ subresource }) => subresource === "scale");
+}
+
+/** Finds the children whose status is not real, and one that needs a stand-in because no operator runs for it. */
+export function findStandIns({ waitingFor, context }: Judged): Findings {
+  const { rendered, cached, kind, waitedMs = 0 } = context;
+  const awaited = waitingFor?.live ? [waitingFor.live] : rendered.needs === undefined ? [] : cached;
+  const shown = waitingFor === undefined && listsAll(rendered) ? cached : awaited;
+  const findings = shown.filter(hasStandIn).map((each): Finding => ({ reason: "Simulated", child: refOf(each) }));
+  const silent = kind.options.lacksOperators && waitedMs >= diagnosisMs && awaited.find(isSilent);
+  return silent ? [...findings, { reason: "NoOperator", child: refOf(silent) }] : findings;
+}
+
+function hasStandIn({ metadata }: KubernetesObject): boolean {
+  return metadata.annotations?.[simulatedAnnotation] !== undefined;
+}
+
+function isSilent(child: KubernetesObject): boolean {
+  const isReported = hasStandIn(child) || managedFieldsOf(child).some(({ subresource }) => subresource === "status");
+  return builtInScope(refOf(child)) === undefined && !isReported;
+}

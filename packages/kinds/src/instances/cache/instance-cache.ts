@@ -1,0 +1,102 @@
+import type { InformerStore } from "@slipway/controller";
+import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
+import { formatKey, parseKey } from "../../definition/names.ts";
+import { failingConditionsOf } from "../../record/failing-conditions.ts";
+import { type RolloutInstance, rolloutInstanceOf } from "../../release/stored/instance.ts";
+import { pack, packBriefly, unpack } from "./packed-object.ts";
+import { RevisionIndex } from "./revision-index.ts";
+
+/** What is known about an instance without unpacking it. Whatever looks at all instances uses only this. */
+export type InstanceSummary = Readonly<RolloutInstance> & {
+  /** That of its `Ready` condition, whichever spec it is about; `""` before the first pass. */
+  readonly reason: string;
+  /** As its status says, whichever spec that is about. */
+  readonly isStalled: boolean;
+  /** The failing conditions of its children. @default none */
+  readonly failing?: readonly { readonly condition: string; readonly reason: string }[] | undefined;
+};
+
+export function packInstance(instance: KubernetesObject): KubernetesObject {
+  return pack(instance, summarize(instance));
+}
+
+function summarize(instance: KubernetesObject): InstanceSummary {
+  const failing = failingConditionsOf(instance).map(({ facts: { type = "", cause = "" } }) => ({
+    condition: type,
+    reason: cause,
+  }));
+  return Object.assign(rolloutInstanceOf(instance), {
+    reason: textAt(conditionOf(instance, "Ready"), "reason"),
+    isStalled: conditionOf(instance, "Stalled")?.status === "True",
+    ...(failing.length > 0 && { failing }),
+  });
+}
+
+export function summaryOf(packed: KubernetesObject): InstanceSummary {
+  return packed.summary as InstanceSummary; // as it was packed
+}
+
+/** The instances of one kind, by `namespace/name`. */
+export class InstanceCache {
+  readonly revisions: RevisionIndex = new RevisionIndex();
+  readonly #store: InformerStore;
+  readonly #unready = new Set<string>();
+
+  /** @param store is empty, has {@link packInstance} as its transform, and takes writes only through {@link wrote} */
+  constructor(store: InformerStore) {
+    this.#store = store;
+    store.onChange((packed) => this.#index(summaryOf(packed).key));
+  }
+
+  get isComplete(): boolean {
+    return this.#store.isComplete;
+  }
+
+  /** The keys of the instances that are not ready. */
+  get unready(): ReadonlySet<string> {
+    return this.#unready;
+  }
+
+  /** The listener gets the state that the watch has reported. The cache may hold a later one, or none. */
+  onChange(listener: (key: string, packed: KubernetesObject) => void): void {
+    this.#store.onChange((packed) => listener(formatKey(packed.metadata), packed));
+  }
+
+  get(key: string): KubernetesObject | undefined {
+    const packed = this.packed(key);
+    return packed && unpack(packed);
+  }
+
+  /** @param keys those that do not exist are left out. @default all */
+  summaries(keys?: readonly string[]): readonly InstanceSummary[] {
+    return (keys?.flatMap((key) => this.packed(key) ?? []) ?? this.#store.all()).map(summaryOf);
+  }
+
+  packed(key: string): KubernetesObject | undefined {
+    const { namespace, name } = parseKey(key);
+    return this.packedAt(namespace, name);
+  }
+
+  /** The cached state itself, which any change replaces. */
+  packedAt(namespace: string, name: string): KubernetesObject | undefined {
+    return this.#store.get(namespace, name);
+  }
+
+  packedIn(namespace: string): readonly KubernetesObject[] {
+    return this.#store.in(namespace);
+  }
+
+  /** Caches the answer to a write, which the watch reports only later. */
+  wrote(instance: KubernetesObject): void {
+    this.#store.wrote(packBriefly(instance, summarize(instance)));
+    this.#index(formatKey(instance.metadata));
+  }
+
+  /** Reads the store again, because it ignores a state that is older than the one it has. */
+  #index(key: string): void {
+    const packed = this.packed(key);
+    if (packed === undefined || summaryOf(packed).isReady) this.#unready.delete(key);
+    else this.#unready.add(key);
+    this.revisions.set(key, packed && summaryOf(packed).revision);
+  }
+}

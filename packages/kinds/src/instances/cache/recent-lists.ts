@@ -1,0 +1,36 @@
+import { formatJson, type KubernetesObject, parseJson } from "@slipway/objects";
+import { keyOfQuestion } from "../../guest/protocol.ts";
+import type { Read } from "../../render/read-record.ts";
+import type { Fetched } from "../../render/resolver.ts";
+
+/** In characters of JSON. */
+const maxLength = { all: 16 * 2 ** 20, one: 2 * 2 ** 20 } as const;
+
+/** The latest answers to `list`, with which an earlier render can be repeated. Instances that got the same answer share it. */
+export class RecentLists {
+  /** The most recently used is last. */
+  readonly #texts = new Map<string, string>();
+  #length = 0;
+
+  add(list: Fetched): void {
+    if (list.bytes > maxLength.one) return;
+    const key = keyOf(list);
+    const text = this.#texts.get(key) ?? formatJson(list.objects);
+    if (!this.#texts.delete(key)) this.#length += key.length + text.length;
+    this.#texts.set(key, text);
+    for (const [oldest, { length }] of this.#texts) {
+      if (this.#length <= maxLength.all) break;
+      this.#texts.delete(oldest);
+      this.#length -= oldest.length + length;
+    }
+  }
+
+  get(read: Read): Fetched | undefined {
+    const text = this.#texts.get(keyOf(read));
+    return text === undefined ? undefined : { ...read, objects: parseJson(text) as KubernetesObject[] }; // as it was added
+  }
+}
+
+function keyOf({ question, digest }: Read): string {
+  return `${keyOfQuestion(question)} ${digest}`;
+}

@@ -1,0 +1,210 @@
+/** Says once why a pass changes an instance. The steps decide by this value, and read no status to find that out. */
+
+import { conditionOf, type KubernetesObject, numberAt, objectAt, textAt } from "@slipway/objects";
+import type { KindDefinition } from "../../definition/kind-definition.ts";
+import { recordedChildren } from "../../record/children.ts";
+import { revisionChangeOf, specHashOf } from "../../record/revision-change.ts";
+import { storedHooksOf } from "../../record/stored-hooks.ts";
+import { isBroken, isUnproven, type RevisionHistory } from "../../release/decide/revision-change.ts";
+import { rolloutInstanceOf } from "../../release/stored/instance.ts";
+import { type KindRollout, rolloutOf } from "../../release/stored/rollout-status.ts";
+import { mayVary } from "../../render/read-record.ts";
+import type { Rendered } from "../render/render-instance.ts";
+import { digestOf } from "./digests.ts";
+
+export interface Cause {
+  /**
+   * What differs from the pass that has made the present children. Several things can differ at once.
+   * - `tenant`, `parent`: the spec, by a tenant's edit or by the instance above without one.
+   * - `revision`: the kind's code.
+   * - `reads`: an answer that the render has read, or it is unknown whether one does.
+   */
+  readonly by: ReadonlySet<"tenant" | "parent" | "revision" | "reads">;
+  /** Whether no pass has made all children yet, because the instance is new or restored. */
+  readonly isFirst: boolean;
+  /** Whether this is the pass that takes the children from one revision to another. */
+  readonly isMove: boolean;
+  /** The later passes keep the direction of a move for as long as a child still waits for it. */
+  readonly direction: Direction;
+  /**
+   * - `broken`: an unproven revision has taken the instance down, so the revision that follows is a fix.
+   * - `already`: it was down for a reason of its own before this change.
+   * - `settling`: it was still on its way to an earlier change.
+   */
+  readonly wasDown: Down;
+  /** Whether a revision of this kind, or of one above, takes a working instance forward. A way back and a fix do not. */
+  readonly isNewCode: boolean;
+  /** Whether the last pass has reported `Ready`. A revision that makes a child's condition fail breaks even a ready instance. */
+  readonly wasReady: boolean;
+  /** Whether the last pass has stalled with `ApplyFailed`. */
+  readonly wasRefused: boolean;
+  /** Whether nothing but the field that `scale` names has changed since the hooks last saw the instance. */
+  readonly isScaleOnly: boolean;
+  readonly isWholeRender: boolean;
+}
+
+/**
+ * Both ways back lead to a completed revision, whose code could not foresee them.
+ * - `undo`: from an unproven or withdrawn revision to the stable one.
+ * - `rollback`: any other, as when older code is published again.
+ */
+export type Direction = "forward" | "undo" | "rollback";
+
+export type Down = "broken" | "already" | "settling" | false;
+
+/** On a nested instance: the last generation that its parent has written without a tenant's edit. */
+const indirectAnnotation = "slipway/indirect-edit";
+/** The same generation, if new code was the parent's reason. */
+const codeAnnotation = "slipway/code-edit";
+
+/**
+ * The annotations that a nested instance needs before its parent changes its spec, if any. A mark for a
+ * generation that has not come, as after a restore or a failed write, must not claim a tenant's edit.
+ */
+export function markBeforeEdit(
+  { metadata }: KubernetesObject,
+  isTenants: boolean,
+  isNewCode = false,
+): Record<string, string> | undefined {
+  const { generation = 0, annotations } = metadata;
+  if (!isTenants) {
+    const next = String(generation + 1);
+    const code = isNewCode ? next : annotations?.[codeAnnotation] && "0";
+    return { [indirectAnnotation]: next, ...(code && { [codeAnnotation]: code }) };
+  }
+  return Number(annotations?.[indirectAnnotation]) > generation
+    ? { [indirectAnnotation]: String(generation) }
+    : undefined;
+}
+
+type Render = Pick<Rendered, "extent" | "reads" | "changed">;
+
+/** @param revision the one that has been rendered */
+export function causeOf(instance: KubernetesObject, revision: string, rendered: Render, kind: KindDefinition): Cause {
+  const [from, rollout] = [appliedRevisionOf(instance), rolloutOf(kind, [])];
+  const isMove = from !== revision && from !== "";
+  const isWholeRender = rendered.extent === "whole";
+  const origin = {
+    by: changesOf(instance, revision, rendered),
+    isFirst: appliedGenerationOf(instance) === 0,
+    isWholeRender,
+  };
+  const stall = conditionOf(instance, "Stalled");
+  const cause = {
+    ...origin,
+    isMove,
+    direction: isMove ? directionOf(from, revision, rollout) : pendingDirectionOf(instance, revision, rollout),
+    wasDown: downOf(instance, revision, isAskedFor(origin), rollout),
+    wasReady: conditionOf(instance, "Ready")?.status === "True",
+    wasRefused: stall?.status === "True" && stall.reason === "ApplyFailed",
+    isScaleOnly: isAskedFor(origin) && isScaled(instance, revision, rendered, kind),
+  };
+  return { ...cause, isNewCode: bringsNewCode(instance, revision, cause) };
+}
+
+function bringsNewCode(instance: KubernetesObject, revision: string, cause: Omit<Cause, "isNewCode">): boolean {
+  const { by, direction, wasDown, wasReady } = cause;
+  if (!isByCode(cause) || direction !== "forward") return false;
+  if (!by.has("revision")) {
+    const { annotations = {} } = instance.metadata;
+    return annotations[codeAnnotation] === annotations[indirectAnnotation] && (wasReady || wasDown === "settling");
+  }
+  if (textAt(instance, "status", "revision") !== revision) return wasDown === false;
+  // An earlier pass of this move has not got to the children, and has noted how the instance was.
+  return wasDown !== "broken" && revisionChangeOf(instance)?.state !== "WasNotReady";
+}
+
+type Origin = Pick<Cause, "by" | "isFirst" | "isWholeRender">;
+
+/** Whether an edit or a revision is why the render differs. After a restore, what the render reads may not be back yet. */
+export function isAskedFor({ by, isFirst, isWholeRender }: Origin): boolean {
+  return isWholeRender && (by.has("reads") ? !isFirst && by.size > 1 : by.size > 0);
+}
+
+export function isByRevision(cause: Origin): boolean {
+  return isAskedFor(cause) && cause.by.has("revision");
+}
+
+/** Only such an edit may delete data. If anything else has changed with it, the tenant may not have asked for its effects. */
+export function isByTenantAlone(cause: Origin): boolean {
+  return isAskedFor(cause) && cause.by.has("tenant") && cause.by.size === 1;
+}
+
+/** Whether the code of this kind, or of the one above, has a part in changing children that exist. */
+export function isByCode({ by, isFirst }: Origin): boolean {
+  return !isFirst && (by.has("revision") || by.has("parent"));
+}
+
+/**
+ * Who asks for a change.
+ * - `code`: a revision of this kind, or of one above it.
+ * - `rollback`, `undo`: the two ways back.
+ * - `edit`: a tenant's edit alone.
+ * - `other`: anything else, such as a `lookup` with another answer, or an edit together with that.
+ */
+export type Asker = "code" | "rollback" | "undo" | "edit" | "other";
+
+export function askerOf(cause: Cause): Asker {
+  if (!isByCode(cause)) return isByTenantAlone(cause) ? "edit" : "other";
+  return cause.direction === "forward" ? "code" : cause.direction;
+}
+
+/** The revision from which an instance's children were made, as far as one has made them all. */
+export function appliedRevisionOf(instance: KubernetesObject): string {
+  return textAt(instance, "status", "reconciled", "revision") || textAt(instance, "status", "revision");
+}
+
+function appliedGenerationOf(instance: KubernetesObject): number {
+  return numberAt(instance, "status", "reconciled", "generation") ?? 0;
+}
+
+function changesOf(instance: KubernetesObject, revision: string, { reads, changed }: Render): Cause["by"] {
+  const { generation = 0, annotations } = instance.metadata;
+  const [applied, indirect] = [appliedGenerationOf(instance), Number(annotations?.[indirectAnnotation])];
+  const by = new Set<"tenant" | "parent" | "revision" | "reads">();
+  // The parent writes its mark before the spec, so the mark for the next generation may have replaced that of a pending one.
+  if (applied < Math.min(indirect, generation) && indirect <= generation + 1) by.add("parent");
+  else if (applied !== generation) by.add("tenant");
+  if (textAt(instance, "status", "reconciled", "revision") !== revision) by.add("revision");
+  if (changed === undefined ? mayVary(reads) : changed.size > 0) by.add("reads");
+  return by;
+}
+
+function directionOf(from: string, to: string, rollout: KindRollout): Direction {
+  const { completed = [], withdrawn = [], stable, status } = rollout;
+  const position = completed.indexOf(to);
+  const isReturn = to === status.revision && status.isReturn === true && !completed.includes(from);
+  const isNewer = from === status.revision || withdrawn.includes(from) || completed.indexOf(from) > position;
+  // An instance that moves late from an abandoned revision to its completed fix goes forward.
+  if (!isReturn && !(position !== -1 && isNewer)) return "forward";
+  return to === stable && isUnproven(from, rollout) ? "undo" : "rollback";
+}
+
+/** A child's record says only that it waits for a way back. The rollout tells which. */
+function pendingDirectionOf(instance: KubernetesObject, revision: string, rollout: KindRollout): Direction {
+  if (!recordedChildren(instance).some(({ awaitsUndo }) => awaitsUndo)) return "forward";
+  return revision === rollout.stable && (rollout.isWithdrawn || rollout.status.isReturn) ? "undo" : "rollback";
+}
+
+function downOf(instance: KubernetesObject, revision: string, isAsked: boolean, history: RevisionHistory): Down {
+  const isNewRevision = textAt(instance, "status", "revision") !== revision;
+  const state = isNewRevision ? undefined : revisionChangeOf(instance)?.state;
+  if (isNewRevision ? isBroken(rolloutInstanceOf(instance), history) : state === "Recovering") return "broken";
+  if (!isAsked || conditionOf(instance, "Ready")?.status !== "False") return state === "WasNotReady" && "already";
+  return isNewRevision || conditionOf(instance, "Stalled")?.status === "True" ? "already" : "settling";
+}
+
+/** Scaling changes the children and the values of charts, so a read of those is no further change. */
+function isScaled(instance: KubernetesObject, revision: string, { changed }: Render, kind: KindDefinition): boolean {
+  return (
+    kind.spec.scale !== undefined &&
+    [...(changed ?? [])].every((sort) => ["observed", "children", "chart"].includes(sort)) &&
+    storedHooksOf(instance).record?.settings === digestOfSettings(instance, revision, kind)
+  );
+}
+
+/** A hash of the revision, and of the spec without the field that `scale` names. */
+export function digestOfSettings(instance: KubernetesObject, revision: string, definition: KindDefinition): string {
+  const path = textAt(definition, "spec", "scale", "specReplicasPath");
+  return digestOf([revision, path === "" ? objectAt(instance, "spec") : specHashOf(instance, path)]);
+}

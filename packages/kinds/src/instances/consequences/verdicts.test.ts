@@ -1,0 +1,13 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { verdicts } from "./verdicts.ts";
+
+test("the manual has the table that the controller decides by", () => {
+  const page = readFileSync(new URL("../../../../../docs/reference/instances.md", import.meta.url), "utf8");
+  const rows = [...page.matchAll(/\| `(\w+)` \| (\w+) \| (\w+) \| (\w+) \| (\w+) \| (\w+) \|$/gm)];
+  const table = rows.map(([, reason, code, rollback, undo, edit, other]) => [
+    reason,
+    { code, rollback, undo, edit, other },
+  ]);
+  expect(Object.fromEntries(table)).toEqual(verdicts);
+});

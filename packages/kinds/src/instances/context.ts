@@ -1,0 +1,113 @@
+import type { DeployHost } from "@slipway/deploy";
+import type { Reader } from "@slipway/deploy/engine";
+import type { KubeClient, KubernetesObject, ObjectKey } from "@slipway/objects";
+import { pause } from "@slipway/objects/cluster";
+import type { ReconcileOutcome } from "../definition/outcome.ts";
+import type { Revision } from "../definition/revision.ts";
+import { type ChildRecords, indexChildren, recordedChildren } from "../record/children.ts";
+import type { VerificationRequest } from "../record/verifications.ts";
+import type { WasFree } from "./cache/free-names.ts";
+import type { RunningKind } from "./cache/running-kind.ts";
+import { type Asker, type Cause, causeOf } from "./cause/pass-cause.ts";
+import { InstanceWriter } from "./cluster/instance-writer.ts";
+import { type Rendered, renderInstance } from "./render/render-instance.ts";
+import type { RenderRequest } from "./render/render-request.ts";
+import { restoredChildren } from "./restore/backup-record.ts";
+import { isSecretOf } from "./secrets/generated-secret.ts";
+
+/** What differs between a pass, a preview and a deletion. */
+interface Occasion {
+  /** Reads pods and events, to which the kind may have no rights. */
+  readonly reader: Reader;
+  /** How long the instance has waited for its children with this spec and this revision, in milliseconds. @default 0 */
+  readonly waitedMs?: number | undefined;
+  /** The last states of Jobs that were deleted since the previous pass. @default none */
+  readonly deleted?: readonly KubernetesObject[] | undefined;
+  /** A child whose name was free is not read. Its creation fails if the name has been taken since. @default all are read */
+  readonly wasFree?: WasFree | undefined;
+  /** How many children are worked on at once. @default 16 */
+  readonly concurrency?: number | undefined;
+  /** For a plan: whether to examine another's object as if it had been adopted. @default never */
+  readonly mayAdopt?: ((live: KubernetesObject) => boolean) | undefined;
+  /** Whether to dry-run new children too. A pass finds out by creating them. @default false */
+  readonly checksCreations?: boolean | undefined;
+  /** Present in a preview, which looks for all consequences. */
+  readonly preview?: { readonly asker: Asker } | undefined;
+  /** @default a new one */
+  readonly writer?: InstanceWriter;
+  /** Absent until a new leader has read the instance's release. */
+  readonly verifying?: Verifying | undefined;
+}
+
+export interface Verifying {
+  readonly request: VerificationRequest | undefined;
+  /** It has the verifications that the instance's own revision lacks. */
+  readonly latest: Revision | undefined;
+}
+
+export interface UpcomingValues {
+  /** By child, the values that only the instance's next revision marks. */
+  readonly upcoming: ReadonlyMap<ObjectKey, readonly string[]>;
+  /** The revisions whose marks the pass knows. */
+  readonly revisions: readonly string[];
+}
+
+/** What every step has at hand once an instance is rendered. `cached` leaves out the generated Secret. */
+export interface PassContext extends RenderRequest, Occasion {
+  readonly rendered: Rendered;
+  readonly kind: RunningKind;
+  /** It has the kind's own rights. */
+  readonly client: KubeClient;
+  /** What the previous pass, or a backup, has recorded about the children. */
+  readonly recorded: ChildRecords;
+  readonly cause: Cause;
+  readonly writer: InstanceWriter;
+  /** Absent in a preview, which takes no unique values. */
+  readonly upcomingValues?: UpcomingValues | undefined;
+  /** The server's answers to the writes so far. */
+  readonly written: KubernetesObject[];
+  readonly concurrency: number;
+  readonly host: DeployHost;
+  readonly signal: AbortSignal;
+}
+
+export function createContext(
+  request: RenderRequest,
+  rendered: Rendered,
+  kind: RunningKind,
+  occasion: Occasion,
+): PassContext {
+  const { parent, revision, cached } = request;
+  const { object: instance } = parent;
+  const { childClient, host, signal } = kind.options;
+  return {
+    ...request,
+    ...occasion,
+    concurrency: occasion.concurrency ?? 16,
+    writer: occasion.writer ?? new InstanceWriter(instance, kind),
+    rendered,
+    kind,
+    client: childClient,
+    cached: cached.filter((object) => !isSecretOf(parent, object)),
+    recorded: indexChildren([...recordedChildren(instance), ...restoredChildren(instance, rendered, kind)]),
+    cause: causeOf(instance, revision.name, rendered, kind.state.definition),
+    written: [],
+    host: { now: host.now, random: Math.random, sleep: (ms) => pause(ms, signal) },
+    signal,
+  };
+}
+
+export function noteWritten(object: KubernetesObject, { kind, written }: PassContext): void {
+  kind.children.wrote(object);
+  written.push(object);
+}
+
+/** Renders an instance outside its own pass. Returns the outcome instead if the render fails. */
+export async function renderContext(
+  request: RenderRequest,
+  kind: RunningKind,
+  occasion: Occasion,
+): Promise<PassContext | ReconcileOutcome> {
+  const rendered = await renderInstance(request, kind);
+  return "state" in rendered ? rendered : createContext(request, rendered, kind, occasion);
+}

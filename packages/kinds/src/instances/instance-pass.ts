@@ -1,0 +1,46 @@
+import type { Parent, Reader } from "@slipway/deploy/engine";
+import type { KubernetesObject } from "@slipway/objects";
+import type { Revision } from "../definition/revision.ts";
+import type { Finding } from "../record/findings.ts";
+import type { TreeNote } from "../record/revision-change.ts";
+import type { WasFree } from "./cache/free-names.ts";
+import type { RenderInputs } from "./cache/pass-cache.ts";
+import type { RunningKind } from "./cache/running-kind.ts";
+import type { SeenDeletion } from "./cache/seen-deletions.ts";
+import type { Verifying } from "./context.ts";
+import type { InstanceMemory } from "./instance-memory.ts";
+
+/** What every step of one pass over an instance has at hand. */
+export interface InstancePass {
+  readonly instance: KubernetesObject;
+  readonly parent: Parent;
+  /** The revision that the instance should run, if that is stored. */
+  readonly revision: Revision | undefined;
+  /** Says why that is still a withdrawn one. */
+  readonly declinedUndo?: Finding | undefined;
+  /** Present on a deleted instance, whose hooks come from it once one has failed. */
+  readonly stable?: Revision | undefined;
+  /** The revision that it will get later, if that may mark unique values. */
+  readonly upcoming?: Revision | undefined;
+  /** The name of the kind's latest revision. */
+  readonly latest: string;
+  /** When the update to it is due, or `""` if there is nothing to say. Absent until a new leader knows. */
+  readonly due?: string | undefined;
+  readonly verifying?: Verifying | undefined;
+  /** Says how the instance's tree stands, if it is in one. */
+  readonly treeOf?: (() => TreeNote | undefined) | undefined;
+  /** Whether the spec or the revision has changed since the last report. */
+  readonly isNew: boolean;
+  readonly kind: RunningKind;
+  readonly memory: InstanceMemory;
+  readonly deletion: SeenDeletion | undefined;
+  readonly inputs: RenderInputs;
+  /** The instance's children and its generated Secret, by uid. The pass adds what it writes. */
+  readonly objects: Map<string | undefined, KubernetesObject>;
+  /** How long the instance has waited for its children with this spec and this revision, in milliseconds. */
+  readonly waitedMs: number;
+  readonly wasFree: WasFree | undefined;
+  readonly reader: () => Reader;
+  /** How many requests the pass may have under way at once. */
+  readonly concurrency: () => number;
+}

@@ -1,0 +1,76 @@
+/** An instance runs one hook or action at a time. This file says whose turn it is. */
+
+import type { HookEvent } from "@slipway/objects/facts";
+import { remedy } from "@slipway/objects/facts";
+import { emptyRecord } from "../record/hook-record.ts";
+import { argumentsFor } from "../record/kubectl-arguments.ts";
+import { ActionRunner } from "./actions/action-runner.ts";
+import { announceHook, withdrawHook } from "./actions/parent-hook.ts";
+import type { MayBegin } from "./actions/run-actions.ts";
+import type { Judged } from "./apply/await-children.ts";
+import { ifForbidden } from "./cluster/faults.ts";
+import type { PassContext } from "./context.ts";
+import type { Turn } from "./hooks/hook-runner.ts";
+import type { PassHooks } from "./hooks/run-hooks.ts";
+import { deadlockMs } from "./timing.ts";
+import { activePodsOf, isStuck } from "./workloads/pods.ts";
+
+export interface BeginFacts {
+  /** Whether a hook runs, or is about to. */
+  readonly isHookBusy: boolean;
+  /** The events of the hooks that have yet to succeed. */
+  readonly pending: readonly HookEvent[];
+  /** Whether others have its children's names or unique values, so that the action might work on their objects. */
+  readonly isTaken: boolean;
+  /** Whether its last install, restore or change has yet to become ready. */
+  readonly isChanging: boolean;
+  /** Whether that gets nowhere. */
+  readonly isStuck: boolean;
+  /** Whether the action only passes the request on to nested instances, which judge their own state. */
+  readonly isNested: boolean;
+}
+
+/** A tenant needs a backup most when a release has failed, so an action waits only for a change that may still succeed. */
+export function mayBegin({ isHookBusy, pending, isTaken, isChanging, isStuck, isNested }: BeginFacts): boolean {
+  // An install hook may be what brings the data.
+  if (isHookBusy || isTaken || pending.some((event) => event.endsWith("-install"))) return false;
+  return !isChanging || isStuck || (isNested && pending.length === 0);
+}
+
+export function turnOfActions(hooks: PassHooks | undefined, judged: Judged): MayBegin {
+  const { problems } = judged;
+  const { phase, inherited } = hooks?.store.record ?? emptyRecord;
+  return async (isNested) =>
+    mayBegin({
+      isHookBusy: hooks?.runner.state === "busy",
+      pending: hooks?.runner.pending(hooks.due).map(({ event }) => event) ?? [],
+      isTaken: problems.some(({ is }) => is === "foreign" || (is === "value taken" && !isNested)),
+      isChanging: phase.is !== "resting" || inherited?.isSettling === true,
+      isStuck: hooks?.runner.state === "failed" || (await getsNowhere(judged)),
+      isNested,
+    });
+}
+
+async function getsNowhere({ problems, waitingFor, context }: Judged): Promise<boolean> {
+  const { kind, waitedMs = 0 } = context;
+  if (problems.length > 0 || waitingFor?.hasFailed || waitedMs >= kind.deadlineMs) return true;
+  if (waitingFor?.live === undefined || waitedMs < deadlockMs) return false;
+  return (await activePodsOf(waitingFor.live, context).catch(ifForbidden(() => []))).some(isStuck);
+}
+
+/** A hook waits for the running action of its instance, and then for those of the nested instances. It ends only a verification, because any other may be a restore. */
+export function turnOfHooks(context: PassContext): Turn {
+  return {
+    async take() {
+      const actions = new ActionRunner(context);
+      await actions.endVerification();
+      const wait = await actions.advance();
+      if (wait === undefined) return announceHook(context);
+      const { live, recheckMs } = wait;
+      const advice = live ? `. To give the action up: ${remedy("DeleteJobOrPod", argumentsFor(live))}` : "";
+      const message = `it starts when the action ${actions.running?.action} has finished: ${wait.message.replace(/\.$/, "")}${advice}`;
+      return { message, hasFailed: false, recheckMs };
+    },
+    end: () => withdrawHook(context),
+  };
+}

@@ -1,0 +1,80 @@
+/** Finds the children that a render no longer has, and the facts by which `decideDropped` judges them. */
+
+import { checkRevisionLimit, isKept } from "@slipway/deploy/engine";
+import type { KubernetesObject, ObjectRef } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { keyOf } from "@slipway/objects/facts";
+import { isOfVerification, isRenamed, runOf } from "../../record/hook-run.ts";
+import { hasLabelsOf, isManagedBy } from "../../record/owners.ts";
+import { mayVary } from "../../render/read-record.ts";
+import { claimKind } from "../cache/resources.ts";
+import { isByNewCode } from "../cause/child-cause.ts";
+import { isByRevision } from "../cause/pass-cause.ts";
+import { mayUnmount } from "../consequences/claims.ts";
+import { findDataToKeep, withoutClaimTemplates } from "../consequences/find-data.ts";
+import { findPassedClaims, type PassedClaims } from "../consequences/passed-claims.ts";
+import type { PassContext } from "../context.ts";
+import { isProvisional } from "../render/extent.ts";
+import type { PreparedPass } from "../targets.ts";
+import { type DropDecision, type DropFacts, decideDropped } from "./prune-rules.ts";
+
+/** A child that is no longer wanted. */
+export interface Dropped extends Pick<DropDecision, "prune" | "sparesData">, PassedClaims {
+  readonly ref: ObjectRef;
+  readonly live: KubernetesObject;
+  /** Whether it stays until the `post-upgrade` hooks have passed, so that an undo still finds it. */
+  readonly byNewCode: boolean;
+}
+
+/** Only what has both the labels and the manager is a child: controllers and people copy labels to other objects. */
+export async function findDropped(
+  { targets, hooks }: PreparedPass,
+  context: PassContext,
+): Promise<{ readonly dropped: readonly Dropped[]; readonly tooMany: string | undefined }> {
+  const { parent, cached, recorded, cause, kind } = context;
+  if (isProvisional(context.rendered)) return { dropped: [], tooMany: undefined };
+  const wanted = new Set(targets.map(({ key }) => key));
+  const hookKeys = new Set(hooks.map(({ key }) => key));
+  const children = cached
+    .filter((live) => hasLabelsOf(parent, live) && isManagedBy(parent, live) && !isOfVerification(live))
+    .filter((live) => live.metadata.deletionTimestamp === undefined && !hookKeys.has(keyOf(live)) && !isRenamed(live));
+  const bodies = targets.map(({ body }) => body);
+  let byRevision = 0;
+  const examined = children
+    .filter((live) => !wanted.has(keyOf(live)) && !isKept(live))
+    // Consent to unmount a claim deletes nothing, even if the claim is marked to be pruned.
+    .filter((live) => live.kind !== claimKind.kind || !mayUnmount(refOf(live), [...bodies, live], context))
+    .map(async (live): Promise<Dropped> => {
+      const child = recorded.get(keyOf(live));
+      const passed = await findPassedClaims(live, bodies, context);
+      const { prune, sparesData } = decideDropped({ ...passed, ...dropFactsOf(live, context), others: "ready" });
+      if (isByRevision(cause) && prune === "WhenReady" && child !== undefined && child.prune === undefined)
+        byRevision += 1;
+      // An earlier edit, a successor or a hook's successor need not wait for the verdict on the code.
+      const isOverdue = child?.prune === "Now" && child.byNewCode !== true;
+      const mayWait = !isOverdue && passed.heir === undefined && runOf(live, parent.object) === undefined;
+      const byNewCode = mayWait && isByNewCode(keyOf(live), context);
+      return { ref: refOf(live), live, prune, sparesData, byNewCode, ...passed };
+    });
+  const dropped = await Promise.all(examined);
+  const counts = { deletions: byRevision, children: children.length, wanted: targets.length };
+  return { dropped, tooMany: checkRevisionLimit(counts, kind.state.definition.spec.rollout?.pruneLimit) };
+}
+
+/** What is known about a dropped child before the pass has written anything. */
+export function dropFactsOf(live: KubernetesObject, context: PassContext): Omit<DropFacts, "others"> {
+  const { cause, recorded, rendered } = context;
+  const isUnlisted = rendered.unlisted?.has(live.metadata.uid) === true;
+  return { live, recorded: recorded.get(keyOf(live)), cause, readsCluster: mayVary(rendered.reads), isUnlisted };
+}
+
+/** Asks `decideDropped`. The search for data takes requests, so it is made only where its result decides. */
+export async function examineDropped(
+  facts: DropFacts & PassedClaims,
+  context: PassContext,
+): Promise<DropDecision & Pick<DropFacts, "data">> {
+  const decision = decideDropped(facts);
+  if (!decision.goes || decideDropped({ ...facts, data: { fact: "", isCertain: true } }).goes) return decision;
+  const data = await findDataToKeep(facts.hasPassedClaims ? withoutClaimTemplates(facts.live) : facts.live, context);
+  return { ...decideDropped({ ...facts, data }), data };
+}

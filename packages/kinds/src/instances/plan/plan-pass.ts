@@ -1,0 +1,142 @@
+import type { Change, Target } from "@slipway/deploy";
+import { mapBounded, orderTargets, type RecordEntry } from "@slipway/deploy/engine";
+import { formatObjectKey, type ObjectKey } from "@slipway/objects";
+import { isCompleteJob, isNamespace, keyOf } from "@slipway/objects/facts";
+import { type LiveObjects, toEntry } from "../../record/children.ts";
+import { faultOf } from "../cluster/faults.ts";
+import type { Cost } from "../consequences/verdicts.ts";
+import type { PassContext } from "../context.ts";
+import type { ChildProblem, Refusal } from "../status/refusals.ts";
+import { type PreparedPass, prepareIfValid, setOf } from "../targets.ts";
+import { requestValues, type UniqueRequest } from "../unique/request-values.ts";
+import type { Checksums } from "../workloads/config-sources.ts";
+import { followConfig } from "../workloads/follow-config.ts";
+import { findUsedByPods } from "../workloads/pods.ts";
+import { withValidProof } from "./applied-values.ts";
+import {
+  type Drift,
+  type ExaminedChild,
+  examineChild,
+  type PassState,
+  refused,
+  unlessPostponed,
+} from "./examine-child.ts";
+import { type Dropped, findDropped } from "./find-dropped.ts";
+import { keptScalings, withLiveReplicas } from "./keep-replicas.ts";
+import { findRoom } from "./quota-room.ts";
+import { weighRender } from "./weigh-render.ts";
+
+export interface PassPlan extends PreparedPass {
+  /** Present if nothing may be written. The plan then has no changes. */
+  readonly refusal?: Refusal | undefined;
+  readonly problems: readonly ChildProblem[];
+  readonly changes: readonly Change[];
+  /** The new children whose names were free a while ago, and have not been read since. */
+  readonly unread: ReadonlySet<ObjectKey>;
+  /** For each workload that follows live configuration, the checksums to record once it is applied. */
+  readonly followed: ReadonlyMap<ObjectKey, Checksums>;
+  /** For the unique values of the wanted children. */
+  readonly requests: readonly UniqueRequest[];
+  readonly dropped: readonly Dropped[];
+  /** A refused plan has them too. */
+  readonly costs: readonly Cost[];
+  readonly drift: readonly Drift[];
+  readonly live: LiveObjects;
+  readonly entries: ReadonlyMap<ObjectKey, RecordEntry>;
+}
+
+/**
+ * Finds out what one pass would do, by reads and dry runs. Children that are cached and unchanged need no request.
+ * The plan has the values of Secrets, and its `targets` are in the order of applying. Outside a preview, this also takes the
+ * unique values that are free.
+ */
+export async function planPass(context: PassContext): Promise<PassPlan> {
+  const live = new Map(context.cached.map((object) => [keyOf(object), object]));
+  const entries = entriesOf(context, live);
+  const refuse = (refusal: Refusal, costs: readonly Cost[] = [], problems: readonly ChildProblem[] = []): PassPlan => {
+    const none = { targets: [], hooks: [], changes: [], requests: [], dropped: [], costs, drift: [] };
+    const order = orderTargets([], new Map(), undefined);
+    return { ...none, refusal, problems, order, live, entries, unread: new Set(), followed: new Map() };
+  };
+  const prepared = prepareIfValid(context);
+  if (prepared.invalid !== undefined) return refuse({ is: "invalid", reason: prepared.invalid });
+  const { targets, hooks, order } = prepared;
+  const { dropped, tooMany } = await findDropped(prepared, context);
+
+  const absentNamespaces = targets.filter(({ key, ref }) => isNamespace(ref) && !live.has(key));
+  const state: PassState = {
+    live,
+    entries,
+    wanted: targets.map(({ body }) => body),
+    desired: new Set(targets.map(({ key }) => key)),
+    homeNamespace: setOf(context).namespace,
+    newNamespaces: new Set(absentNamespaces.map(({ ref }) => ref.name)),
+  };
+  const { followed, ...restarting } = await followConfig(targets, live, context);
+  const examine = (target: Target): Promise<ExaminedChild> =>
+    examineChild(target, state, context).then((child) => unlessPostponed(child, state, context));
+  const examined = await mapBounded(restarting.targets, context.concurrency, examine);
+  const { costs, gained } = await weighRender(prepared, context, {
+    changes: examined.map(({ change }) => change),
+    dropped,
+  });
+  // A pass that meets fewer replicas which no check has foreseen can go on without them.
+  const refusedCosts = costs.filter(
+    ({ verdict, reason }) => verdict === "refused" && (context.preview || reason !== "ClaimsScaledAway"),
+  );
+  const unmounts = refusedCosts.some((each) => "mount" in each);
+  if (tooMany !== undefined && !unmounts) return refuse({ is: "too many deletions", reason: tooMany }, costs);
+  for (const scaling of keptScalings(costs)) {
+    const index = restarting.targets.findIndex(({ key }) => key === formatObjectKey(scaling.ref));
+    const [target, present] = [restarting.targets[index], live.get(formatObjectKey(scaling.ref))];
+    if (target && present) examined[index] = await examine(withLiveReplicas(target, present, scaling));
+  }
+  const [children, requests]: [ExaminedChild[], UniqueRequest[]] = [[], []];
+  for (const child of context.checksCreations ? await excuseSwaps(examined, live, dropped, context) : examined) {
+    const own = await requestValues(child.change, live.get(child.change.target.key), child.problem, context);
+    requests.push(...own.requests);
+    children.push(own.problem === undefined ? child : refused(own.problem));
+  }
+  const problems = children.flatMap(({ problem }) => problem ?? []);
+  if (refusedCosts.length > 0) {
+    // What is wrong with a workload that loses a claim depends on how the author decides about that.
+    const losing = refusedCosts.flatMap((each) =>
+      each.reason === "ClaimUnmounted" && each.mount.isFromTemplate ? keyOf(each.mount.workload) : [],
+    );
+    const others = problems.filter(({ target }) => !losing.includes(target.key));
+    return refuse({ is: "costs", refused: refusedCosts, gained, wanted: state.wanted }, costs, others);
+  }
+  const [changes, drift] = [children.map(({ change }) => change), children.flatMap((child) => child.drift)];
+  const unread = new Set(examined.flatMap(({ isUnread, change }) => (isUnread ? [change.target.key] : [])));
+  const inOrder = { targets: order.stages.flatMap(({ items }) => items), hooks, order, live, entries };
+  return { ...inOrder, problems, changes, unread, followed, requests, dropped, costs, drift };
+}
+
+/** A dry run cannot know that the pass will delete dropped children to make room in a quota. */
+async function excuseSwaps(
+  children: readonly ExaminedChild[],
+  live: PassPlan["live"],
+  dropped: readonly Dropped[],
+  context: PassContext,
+): Promise<readonly ExaminedChild[]> {
+  if (children.every(({ problem }) => faultOf(problem?.error) !== "quota")) return children;
+  const used = await findUsedByPods(dropped, context);
+  const free = dropped.filter((child) => child.prune !== "AfterNextChange" && !used.has(child.live));
+  const missing = children.flatMap(({ change: { target } }) => (live.has(target.key) ? [] : [target.ref]));
+  return children.map(({ problem, ...child }) =>
+    problem !== undefined && findRoom(problem, missing, free, context.kind.state.kinds).length > 0
+      ? { change: { action: "create", target: problem.target }, drift: [] }
+      : { ...child, ...(problem && { problem }) },
+  );
+}
+
+/** A Job with a short time to live may complete and disappear between two passes. */
+function entriesOf({ parent, recorded, deleted = [] }: PassContext, live: PassPlan["live"]): PassPlan["entries"] {
+  const completed = new Set(deleted.filter(isCompleteJob).map(({ metadata }) => metadata.uid));
+  const entries = new Map<ObjectKey, RecordEntry>();
+  for (const [key, child] of recorded) {
+    const entry = withValidProof(toEntry(child), live.get(key), parent.fieldManager);
+    entries.set(key, entry.jobSpec && completed.has(entry.uid) ? { ...entry, isComplete: true } : entry);
+  }
+  return entries;
+}

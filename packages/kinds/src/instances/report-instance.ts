@@ -1,0 +1,152 @@
+import { hasReason } from "@slipway/controller";
+import {
+  type Condition,
+  conditionOf,
+  formatTime,
+  type JsonObject,
+  type KubernetesObject,
+  objectAt,
+  objectsAt,
+  setCondition,
+  textAt,
+} from "@slipway/objects";
+import { storesFindings } from "../definition/instance-crd.ts";
+import { stalled } from "../definition/outcome.ts";
+import { controllerStatusFields } from "../definition/status-schema.ts";
+import { restoredRecordOf } from "../record/instance-record.ts";
+import { revisionChangeAfter } from "../release/decide/revision-change.ts";
+import { conditionsFor, isTooLarge, writeStatus } from "./conditions.ts";
+import { withProtection } from "./deletion/protection.ts";
+import type { InstancePass } from "./instance-pass.ts";
+import type { AppliedReads } from "./render/applied-reads.ts";
+import { saveRecord } from "./restore/backup-record.ts";
+import { type ActionReport, withActions } from "./status/action-status.ts";
+import type { Ranking } from "./status/rank-findings.ts";
+import { formatFindings } from "./status/store-findings.ts";
+import { findingOf, informs } from "./status/wording.ts";
+
+/** What one pass over an instance has found. */
+export interface Report extends Ranking {
+  /** The author's fields. @default those of the previous pass stay */
+  readonly own?: JsonObject | undefined;
+  /** `children` and `reconciled`, where they change. */
+  readonly record?: JsonObject | undefined;
+  readonly actions?: ActionReport | undefined;
+  /** What was read for `record`, if the render was complete. */
+  readonly applied?: AppliedReads | undefined;
+  /** Whether it stands in for a report that did not fit into the instance. @default false */
+  readonly lacksRoom?: boolean;
+}
+
+/**
+ * Writes an instance's status if it has changed, and records an Event when the instance takes another revision, stalls or recovers.
+ *
+ * @param report without one, only `UpToDate` is renewed
+ * @returns the instance as it is now
+ */
+export async function reportInstance(
+  instance: KubernetesObject,
+  report: Report | undefined,
+  pass: Omit<InstancePass, "objects">,
+): Promise<KubernetesObject> {
+  const { kind } = pass;
+  const { client, host, signal } = kind.options;
+  const now = formatTime(host.now());
+  const basic = statusOf(instance, report, pass, now);
+  const plain = report ? withActions(basic, instance, report.actions) : basic;
+  const full = report && storesFindings(kind.state.crd) ? withFindings(plain, report) : plain;
+  const found = await withProtection(instance, full, now, kind);
+  const { definition } = kind.state;
+  const isAuthors = "revisionChange" in objectAt(definition.spec.schema.status, "properties");
+  const change = isAuthors ? undefined : revisionChangeAfter(instance, found, definition, pass.treeOf);
+  const hasMoved = !["", found.revision].includes(textAt(instance, "status", "revision"));
+  const revisionChange = hasMoved && change?.tree ? { ...change, tree: { ...change.tree, movedAt: now } } : change;
+  const status = { ...found, ...(revisionChange && { revisionChange }) };
+  // The record is written first, so that a backup has it. A restored one is needed until the instance has been ready.
+  const restored = restoredRecordOf(instance);
+  const noted = await saveRecord(instance, status, kind, restored);
+  let written: KubernetesObject | undefined;
+  try {
+    written = await writeStatus(noted, status, client, { signal, guard: "uid" });
+  } catch (error) {
+    const smaller = report && reportOfRefusal(report, error);
+    if (smaller !== undefined) return reportInstance(noted, smaller, pass);
+    if (!isTooLarge(error)) throw error;
+    await kind.recordEvent(instance, "Warning", "RenderFailed", noRoom);
+    return instance;
+  }
+  if (written === undefined) return instance;
+  if (written !== noted) kind.instances.wrote(written);
+  if (restored !== undefined && conditionOf(written, "Ready")?.status === "True")
+    await saveRecord(written, status, kind);
+  if (written === noted) return instance;
+  if (hasMoved) {
+    const moved = `Took revision ${found.revision} in place of ${textAt(instance, "status", "revision")}`;
+    await kind.recordEvent(written, "Normal", "RevisionChanged", moved);
+  }
+  const [before, after] = [instance, written].map((each) => conditionOf(each, "Stalled"));
+  const [reason, message] = [textAt(after, "reason"), textAt(conditionOf(written, "Ready"), "message")];
+  const isStalled = after?.status === "True";
+  if (isStalled ? before?.status !== "True" || before.reason !== reason : before?.status === "True") {
+    await kind.recordEvent(written, isStalled ? "Warning" : "Normal", reason, message);
+  }
+  return written;
+}
+
+function withFindings({ reconciled: before, ...status }: JsonObject, report: Report): JsonObject {
+  const [{ findings: _, ...rest }, findings] = [objectAt(before), formatFindings(report)];
+  const reconciled = { ...rest, ...(findings && { findings }) };
+  return Object.keys(reconciled).length === 0 ? status : { ...status, reconciled };
+}
+
+const noRoom =
+  "the status does not fit beside the spec in one object. Shorten the spec, or the status that render returns.";
+
+/** The report to write in place of one that the server has refused, if leaving out a part can help. */
+function reportOfRefusal(report: Report, error: unknown): Report | undefined {
+  if (isTooLarge(error)) {
+    if (report.findings?.length) return { ...report, findings: [] };
+    if (!report.lacksRoom) return { ...report, lacksRoom: true, outcome: stalled("RenderFailed", noRoom), own: {} };
+    return report.record && { ...report, record: undefined };
+  }
+  // Only the server evaluates the CEL rules of a status.
+  if (!hasReason(error, "Invalid") || report.own === undefined || report.lacksRoom) return undefined;
+  const outcome = stalled("RenderFailed", `render returned an invalid status: ${(error as Error).message}`); // checked
+  const findings = [findingOf(outcome), ...(report.findings ?? []).filter(informs)];
+  return { ...report, outcome, own: undefined, findings };
+}
+
+function statusOf(
+  instance: KubernetesObject,
+  report: Report | undefined,
+  { revision, latest, due, isNew }: Omit<InstancePass, "objects">,
+  now: string,
+): JsonObject {
+  const present = objectAt(instance, "status");
+  const kept = Object.entries(present).filter(
+    ([name]) => report?.own === undefined || Object.hasOwn(controllerStatusFields, name),
+  );
+  const { generation: observedGeneration } = instance.metadata;
+  // An instance that is paused or being deleted runs no code, so it does not move.
+  const isIdle =
+    report === undefined || report.outcome.reason === "Paused" || instance.metadata.deletionTimestamp !== undefined;
+  const runs = isIdle ? textAt(present, "revision") : (revision?.name ?? "");
+  const [fact, said] = [`The latest revision is ${latest}`, textAt(conditionOf(instance, "UpToDate"), "message")];
+  const behind = due === undefined && said.startsWith(fact) ? said : due ? `${fact}. ${due}` : fact;
+  const upToDate: Condition =
+    runs === latest
+      ? { type: "UpToDate", status: "True", reason: "LatestRevision", message: "" }
+      : { type: "UpToDate", status: "False", reason: "OlderRevision", message: behind };
+  const conditions =
+    report === undefined
+      ? (objectsAt(present, "conditions") as readonly Condition[]) // only this controller writes them
+      : conditionsFor(instance, report.outcome, now, isNew && !isIdle);
+  return {
+    ...Object.fromEntries(kept),
+    ...report?.own,
+    ...report?.record,
+    ...(runs !== "" && { revision: runs }),
+    observedGeneration,
+    conditions: setCondition(conditions, { ...upToDate, observedGeneration }, now),
+  };
+}

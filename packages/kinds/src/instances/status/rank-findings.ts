@@ -1,0 +1,64 @@
+/** Decides what an instance's conditions say. Nothing here reads the cluster. */
+
+import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
+import type { Finding, Findings } from "../../record/findings.ts";
+import { informs, rows, sentencesOf } from "./wording.ts";
+
+export interface Ranking extends Pick<Finding, "fault" | "recheckMs"> {
+  readonly outcome: ReconcileOutcome;
+  /** The causes of the outcome, and then all that inform. @default none */
+  readonly findings?: Findings | undefined;
+  /** Whether to look again although nothing changes, because what it waits for is not watched. */
+  readonly polls: boolean;
+}
+
+const order: readonly string[] = Object.keys(rows);
+
+/** @param isLate whether the instance has waited past its kind's deadline */
+export function rankFindings(found: Findings, isLate = false): Ranking {
+  const sorted = found.toSorted((a, b) => order.indexOf(a.reason) - order.indexOf(b.reason));
+  const lead = sorted.find((each) => !informs(each));
+  const notes = sorted.filter((each) => informs(each) && !(lead && rows[each.reason].onlyIfReady));
+  if (lead === undefined) {
+    const said = notes.filter(({ reason }) => !rows[reason].isSilentIfReady);
+    const message = ["All children are ready", ...sentencesOf(said)].join(". ");
+    const [outcome, recheckMs] = [{ state: "ready", reason: "Ready", message } as const, earliestOf(notes)];
+    return { outcome, findings: notes, polls: recheckMs !== undefined, recheckMs };
+  }
+  const { stalls, waits = "Waiting", expires, hasNotes, isWatched } = rows[lead.reason];
+  // A child that is not ready is the likely reason why a value is missing.
+  const related = lead.reason === "ValueNeeded" ? ["ChildFailed", "ChildNotReady"] : [];
+  const causes = sorted.filter(({ reason }) => reason === lead.reason || related.includes(reason));
+  const cause = sentencesOf(causes).join("; ");
+  const added = notes.filter((note) => (hasNotes || rows[note.reason].followsAny) && !isQuoted(note, cause));
+  const message = sentencesOf(added).reduce((text, note) => `${text.endsWith(".") ? text : `${text}.`} ${note}`, cause);
+  const hasFailedChild = hasNotes && sorted.some(({ reason }) => reason === "ChildFailed");
+  const stall = stalls ?? (expires && (isLate || hasFailedChild) ? "Waiting" : undefined);
+  const wait: ReconcileOutcome =
+    waits === "Paused" ? { state: "paused", reason: waits, message } : reconciling(waits, message);
+  const findings = [...causes, ...notes];
+  const outcome = stall ? stalled(stall, message) : wait;
+  const recheckMs = earliestOf(findings);
+  return { outcome, findings, polls: !isWatched || recheckMs !== undefined, fault: lead.fault, recheckMs };
+}
+
+/** Whether the cause says it already, as it does when it quotes a child's message. */
+function isQuoted(note: Finding, cause: string): boolean {
+  if (note.reason === "ConditionFailing")
+    return cause.includes(note.child.name) && cause.includes(note.message || note.cause || note.type);
+  if (note.reason !== "NewRevision" && note.from === undefined) return false;
+  return sentencesOf([note, { ...note, from: undefined }]).some((sentence) => cause.includes(sentence));
+}
+
+/** Whether the status that `render` has returned is written. It must not announce children that are refused or put off. */
+export function showsOwnStatus(findings: Findings): boolean {
+  const causes = findings.filter((each) => !informs(each)).map(({ reason }) => reason);
+  const others = causes.filter((reason) => !["HookRunning", "HookFailed", "HookRefused"].includes(reason));
+  if (others.length < causes.length && (others.includes("ChildNotReady") || others.includes("ChildFailed")))
+    return false;
+  return others.every((reason) => rows[reason].hasNotes && reason !== "ValueNeeded");
+}
+
+function earliestOf(findings: Findings): number | undefined {
+  return findings.flatMap(({ recheckMs }) => recheckMs ?? []).sort((a, b) => a - b)[0];
+}

@@ -1,0 +1,156 @@
+/** Why children cannot be written, as values, and the words for them. */
+
+import type { Change, Target } from "@slipway/deploy";
+import { describeFields, describeProblem, explain, keepDataAdvice } from "@slipway/deploy/engine";
+import { ownerOf } from "@slipway/deploy/internal";
+import { formatDifference, formatReference, type KubernetesObject } from "@slipway/objects";
+import { isJob, remedy } from "@slipway/objects/facts";
+import { listSome } from "../../definition/names.ts";
+import { adoptionMarkOf, isAdoptable } from "../../record/adoption-marks.ts";
+import type { Finding } from "../../record/findings.ts";
+import { argumentsFor } from "../../record/kubectl-arguments.ts";
+import { describeValue } from "../../record/unique-values.ts";
+import { type Fault, faultOf } from "../cluster/faults.ts";
+import type { PassContext } from "../context.ts";
+import { describeRefusedCosts, type RefusedCosts } from "./refused-costs.ts";
+import { annotateLine, pasteAdvice } from "./remedies.ts";
+
+/** Why one child cannot be written. */
+export type ChildProblem = {
+  readonly target: Target;
+  readonly error?: unknown;
+  /** Whether the `pre-upgrade` hooks wait until it is solved. @default false */
+  readonly holdsHooks?: boolean;
+} & (
+  | { readonly is: "foreign"; readonly live: KubernetesObject }
+  /** `isHandover`: an instance above this one has the values. */
+  | { readonly is: "value taken"; readonly values: readonly string[]; readonly isHandover: boolean }
+  /** The server has refused it. `reason` has the words of `@slipway/deploy`, if that has planned the change. */
+  | { readonly is: "refused"; readonly reason?: string }
+  | ({ readonly is: "irreplaceable"; readonly change: Replacement } & Obstacle)
+);
+
+export type Replacement = Extract<Change, { action: "recreate" }>;
+
+/** What keeps a child from being replaced. */
+export type Obstacle =
+  | { readonly obstacle: "data"; readonly data: string }
+  | { readonly obstacle: "adoption" | "its kind" }
+  | { readonly obstacle: "no mark"; readonly wanted: readonly KubernetesObject[] };
+
+/** Why nothing of a render may be written. `reason` has the words of `@slipway/deploy`. */
+export type Refusal = { readonly is: "invalid" | "too many deletions"; readonly reason: string } | RefusedCosts;
+
+interface Refused {
+  readonly refusal?: Refusal | undefined;
+  readonly problems: readonly ChildProblem[];
+}
+
+type Wording = Pick<PassContext, "parent" | "secrets" | "cause">;
+
+export type RefusalFinding = Finding & {
+  readonly reason: "ApplyFailed" | "NotAllowed" | "NotOwned";
+  readonly fault?: Fault | undefined;
+};
+
+/** The objects that have the names of children, and are not the parent's. */
+export function foreignAmong(problems: readonly ChildProblem[]): readonly KubernetesObject[] {
+  return problems.flatMap((each) => (each.is === "foreign" ? each.live : []));
+}
+
+/** Returns a fault only if every problem has a cause that may pass. */
+export function faultAmong(problems: readonly ChildProblem[]): Fault | undefined {
+  const faults = problems.map(({ error }) => faultOf(error));
+  return faults.includes(undefined) ? undefined : (faults.find((each) => each !== "outage") ?? faults[0]);
+}
+
+/** Returns `undefined` if nothing is refused. A name that is taken hides the other problems. */
+export function findingOfRefusal({ refusal, problems }: Refused, context: Wording): RefusalFinding | undefined {
+  if (refusal?.is === "costs") {
+    const more = findingOfRefusal({ problems }, context)?.message ?? [];
+    return { reason: "NotAllowed", message: [describeRefusedCosts(refusal, context)].concat(more).join(" ") };
+  }
+  if (refusal) return { reason: refusal.is === "invalid" ? "ApplyFailed" : "NotAllowed", message: refusal.reason };
+  if (problems.length === 0) return undefined;
+  const [foreign, { parent }] = [foreignAmong(problems), context];
+  const message = problems
+    .filter(({ is }) => foreign.length === 0 || is === "foreign")
+    .map((each) => describeChildProblem(each, context))
+    .join("; ")
+    .replaceAll(");; ", "); ");
+  if (foreign.length === 0) {
+    const wait = problems.some(({ holdsHooks }) => holdsHooks)
+      ? "the pre-upgrade hook waits until this is corrected: "
+      : "";
+    return { reason: "ApplyFailed", message: wait + message, fault: faultAmong(problems) };
+  }
+  const commands = foreign.map((live) => remedy("AdoptChild", argumentsFor(live), adoptionMarkOf(parent.object, live)));
+  const advice = foreign.every((live) => isAdoptable(live, parent))
+    ? `To take it over, use slipway kinds adopt, or run ${commands.join(", and ")}. Otherwise choose`
+    : "Choose";
+  return { reason: "NotOwned", message: `${message}. ${advice} another name.` };
+}
+
+export function describeChildProblem(problem: ChildProblem, context: Wording): string {
+  const { target, error } = problem;
+  switch (problem.is) {
+    case "foreign": {
+      const owner = ownerOf(problem.live, context.parent.fieldManager)?.name;
+      return `${formatReference(target.ref)} already exists${owner === undefined ? "" : ` and belongs to ${owner}`}`;
+    }
+    case "value taken": {
+      const values = `${problem.values.map(describeValue).join(" and ")} ${problem.values.length > 1 ? "are" : "is"}`;
+      return `${formatReference(target.ref)}: ${values} already taken. Choose another, or wait until it is free`;
+    }
+    case "refused":
+      return problem.reason === undefined
+        ? describeError(target, error)
+        : describeProblem(target, target.ref, problem.reason);
+    case "irreplaceable":
+      return describeProblem(target, target.ref, describeObstacle(problem, problem.change, context));
+  }
+}
+
+/** Words the error of a request about one object. */
+export function describeError(target: Target, error: unknown): string {
+  const fact = explain(error, target.body);
+  const advice = fact.includes("permissions not currently held:") ? ". Add them to the kind's rules." : "";
+  return describeProblem(target, target.ref, fact + advice);
+}
+
+/** It never advises a deletion, after which the old code may make the child again. */
+function describeObstacle(found: Obstacle, change: Replacement, context: Wording): string {
+  const { ref, body } = change.target;
+  if (found.obstacle === "data" && change.consented && isJob(ref)) {
+    const release = remedy("ReleaseChild", argumentsFor(change.live));
+    return `replacing it would delete data: ${found.data}. Render it as it is. Only if that data may be lost, run ${release}`;
+  }
+  const fields = describeFields([describeImmutable(change, context)], change.live, body).join("; ");
+  switch (found.obstacle) {
+    case "data":
+      return `${fields}. ${keepDataAdvice(found.data)}`;
+    case "adoption":
+      return `${fields}. Render it as it is until it has been taken over.`;
+    case "its kind":
+      return `${fields}. Keep the present value, or render the object under another name.`;
+    case "no mark": {
+      const rendering = { wanted: found.wanted, instance: context.parent.object.metadata.name ?? "" };
+      const effect = isJob(ref) ? "To run it again" : "To replace it, which interrupts service";
+      return `${fields}. ${effect}, the kind's author can ${pasteAdvice} ${annotateLine("AllowReplacement", body, rendering)}`;
+    }
+  }
+}
+
+/** The server's words, with the values that differ in the fields that it names. */
+function describeImmutable({ fields, differences = [] }: Replacement, { secrets }: Wording): string {
+  const named = fields.map((field) => field.split(/[: ]/, 1).join());
+  const values = differences
+    .filter(({ path }) => named.some((name) => path.startsWith(name)))
+    // A live variable or argument may hold a secret that the present render no longer knows.
+    .map((each) =>
+      /\b(?:env|args|command|data)\b/.test(each.path) || each.change === "removed"
+        ? each.path
+        : formatDifference(secrets.maskDifference(each)),
+    );
+  return fields.join("; ") + (values.length === 0 ? "" : ` (${listSome(values, ", ", 3)})`);
+}

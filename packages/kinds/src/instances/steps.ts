@@ -1,0 +1,112 @@
+/** From a render to the children and their records. No step waits: a change of the instance or of a child causes another pass. */
+
+import { type JsonObject, objectAt } from "@slipway/objects";
+import { keyOf } from "@slipway/objects/facts";
+import type { ChildRecords } from "../record/children.ts";
+import type { Findings } from "../record/findings.ts";
+import { runActions } from "./actions/run-actions.ts";
+import { awaitChildren, findOtherPodTrouble, findStandIns, findUnready, type Judged } from "./apply/await-children.ts";
+import { growVolumes } from "./apply/grow-volumes.ts";
+import { recordChildren } from "./apply/record-children.ts";
+import { tendWorkloads } from "./apply/tend-workloads.ts";
+import { noteUnmanagedFields } from "./apply/unmanaged-fields.ts";
+import { writeChildren } from "./apply/write-children.ts";
+import { withListedData } from "./consequences/find-data.ts";
+import type { PassContext } from "./context.ts";
+import { keepDeletionOrder } from "./deletion/prepare-deletion.ts";
+import { checkUpgrade } from "./hooks/check-upgrade.ts";
+import { InstanceHooks, tracksHooks } from "./hooks/instance-hooks.ts";
+import { beginHooks, owes, runHooks } from "./hooks/run-hooks.ts";
+import { findSkippedInstall } from "./hooks/skipped-install.ts";
+import { turnOfActions, turnOfHooks } from "./job-turns.ts";
+import { findKeptReplicas } from "./plan/keep-replicas.ts";
+import { planPass } from "./plan/plan-pass.ts";
+import { findPrunedFields } from "./plan/pruned-fields.ts";
+import { findLeftBehind, findUnreachable } from "./prune/left-behind.ts";
+import { findLeftClaims } from "./prune/left-claims.ts";
+import { pruneChildren } from "./prune/prune-children.ts";
+import { listsAll } from "./render/extent.ts";
+import { findUnrendered } from "./render/render-instance.ts";
+import { otherInputOf } from "./render/unlisted-children.ts";
+import type { ActionReport } from "./status/action-status.ts";
+import { findFailingConditions } from "./status/failing-conditions.ts";
+import { findingOfRefusal } from "./status/refusals.ts";
+import { findNested } from "./status/store-findings.ts";
+import { settleValues } from "./unique/settle-values.ts";
+
+export interface StepResults {
+  readonly findings: Findings;
+  /** Absent if the whole render was refused, so that the previous record stays. */
+  readonly done?: Done | undefined;
+}
+
+interface Done extends Judged {
+  /** `children` and `reconciled` for the status. Even if a child is refused, they say what this spec and revision have dropped. */
+  readonly record: JsonObject;
+  readonly actions: ActionReport;
+}
+
+/** A step takes the results that it builds on, so the types keep that order. The order of deletion is stored before any child is written. */
+export async function runSteps(context: PassContext): Promise<StepResults> {
+  const { rendered, secrets, writer, kind } = context;
+  const plan = await planPass(context);
+  const refused = plan.refusal && findingOfRefusal(plan, context);
+  if (refused !== undefined) return { findings: [refused] };
+  await keepDeletionOrder(plan, writer);
+  const store = tracksHooks(writer.instance, rendered, kind) ? new InstanceHooks(writer, secrets, kind) : undefined;
+  const skipped = store ? await findSkippedInstall(store, plan, context) : [];
+  const hooks = store && (await beginHooks(store, plan, turnOfHooks(context), context));
+  const checked = owes(hooks, "pre-upgrade") ? await checkUpgrade(plan, context) : plan;
+  const written = await noteUnmanagedFields(await writeChildren(checked, hooks?.awaitsHook, context));
+  const workloads = await tendWorkloads(written);
+  const judged = await awaitChildren(written);
+  const wanted = await findFailingConditions(judged, recordChildren(judged, workloads));
+  const advanceHooks = async (): Promise<Findings> => (hooks ? runHooks(hooks, judged, context) : []);
+  // The pass that sees the hooks of new code succeed also prunes, so that the instance is not ready before that.
+  const ranFirst = plan.dropped.some(({ byNewCode }) => byNewCode) ? await advanceHooks() : undefined;
+  const children = await pruneChildren(judged, wanted.children, owes(hooks, "post-upgrade"));
+  const values = await settleValues(judged);
+  const volumes = await growVolumes(judged);
+  const ran = ranFirst ?? (await advanceHooks());
+  const actions = await runActions(judged, turnOfActions(hooks, judged), hooks?.runner.state === "busy");
+  const findings = [
+    [skipped, workloads.findings, findUnready(judged), wanted.findings, values, volumes, ran, actions.findings],
+    findRefusal(judged, children),
+    findUnrendered(context),
+    await findOtherPodTrouble(judged, children),
+    findStandIns(judged),
+    findKeptReplicas(plan.costs),
+    findPrunedFields(
+      plan.targets.filter(({ key }) => written.entries.has(key)),
+      written.live,
+    ),
+    findLeftBehind(children, context),
+    await findLeftClaims(judged, children),
+    findNested(context),
+  ].flat(2);
+  const record = {
+    children: [...withListedData([...children.values()], context), ...findUnreachable(context)],
+    reconciled: { ...reconciledAfter(context), ...(store && { hooks: store.text }) },
+  };
+  return { findings, done: { ...judged, record, actions: actions.report } };
+}
+
+/** Finds the reason why children were refused. A quota counts a deleted child for a moment, so it needs to know what is pruned. */
+function findRefusal({ problems, plan, context }: Judged, children: ChildRecords): Findings {
+  const finding = findingOfRefusal({ problems }, context);
+  if (finding === undefined) return [];
+  const hasPruned = plan.dropped.some(({ live }) => !children.has(keyOf(live)));
+  const isSwap = finding.fault === "quota" && (hasPruned || (context.deleted ?? []).length > 0);
+  const child = (problems.find(({ is }) => is === "foreign") ?? problems[0])?.target.ref;
+  const isHandover = problems.every((each) => each.is === "value taken" && each.isHandover);
+  return [{ ...finding, child, fault: isSwap ? "swap" : isHandover ? "handover" : finding.fault }];
+}
+
+/** The `status.reconciled` after a pass. Children that were made in part by another revision are of none. */
+function reconciledAfter({ parent: { object: instance }, revision, rendered }: PassContext): JsonObject {
+  const { otherInput: _, ...before } = objectAt(instance, "status", "reconciled");
+  if (!listsAll(rendered)) return before.revision === revision.name ? before : { ...before, revision: "" };
+  const otherInput = otherInputOf(instance, revision, rendered.reads);
+  const digests = { ...(otherInput && { otherInput }), ...(rendered.charts && { charts: rendered.charts.digests }) };
+  return { generation: instance.metadata.generation, revision: revision.name, ...digests };
+}

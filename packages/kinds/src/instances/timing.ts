@@ -1,0 +1,49 @@
+/** When an instance that waits is diagnosed, stalls, and is looked at again. */
+import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
+import type { Finding } from "../record/findings.ts";
+
+/** After this wait, pods and events are read to say why. Most children are ready sooner. */
+export const diagnosisMs = 3_000;
+
+/** After this wait, the message says that the children may be waiting for a hook that waits for them. */
+export const deadlockMs = 15_000;
+
+/** How long the pods of a deleted Job get to stop before its action counts as over. */
+export const stoppingMs = 60_000;
+
+/** For a step that waits for something that no watch reports. */
+export const unwatched: Finding = { reason: "Unwatched", recheckMs: 60_000 };
+
+const retryMs = { first: 500, last: 60_000 } as const;
+
+/** How long an instance's status has said that it waits, in milliseconds. It survives a change of leader. */
+export function waitedBy(instance: KubernetesObject, nowMs: number, deadlineMs: number): number {
+  const ready = conditionOf(instance, "Ready");
+  if (ready?.reason !== "Waiting") return 0;
+  const since = conditionOf(instance, "Reconciling");
+  return since?.status === "True" ? nowMs - Date.parse(textAt(since, "lastTransitionTime")) : deadlineMs;
+}
+
+/** Failures are retried ever more slowly. */
+export function delayAfterFailure(earlierFailures: number): number {
+  return Math.min(retryMs.first * 2 ** earlierFailures, retryMs.last);
+}
+
+/** An instance that waits is looked at to find the cause, and when the wait turns into a stall. */
+export function delayWhileWaiting(waitedMs: number, deadlineMs: number): number {
+  const untilStallMs = waitedMs < deadlineMs ? deadlineMs - waitedMs : retryMs.last;
+  return Math.min(Math.max(waitedMs / 2, diagnosisMs), retryMs.last, untilStallMs);
+}
+
+/** The child that keeps a set from being ready. A failed one will not recover by itself. */
+export interface Wait {
+  readonly message: string;
+  readonly hasFailed: boolean;
+  /** @default it does not exist yet */
+  readonly live?: KubernetesObject | undefined;
+  /** When the verdict changes even if the child does not, in milliseconds from now. @default never */
+  readonly recheckMs?: number | undefined;
+}
+
+/** How long anything but an outage may take to pass, in milliseconds. */
+export const briefFaultMs = 30_000;

@@ -1,0 +1,133 @@
+/** Asks for a child's unique values. A pass takes the free values, and a preview only looks. */
+
+import { controllerRevisions } from "@slipway/controller/kinds";
+import type { Change } from "@slipway/deploy";
+import { recordedUid, refOfChild } from "@slipway/deploy/engine";
+import type { KubernetesObject } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { kindsNamespace } from "../../definition/kind-definition.ts";
+import { findRecord, recordedChildren } from "../../record/children.ts";
+import {
+  type Grant,
+  grantNameOf,
+  type InstanceName,
+  instanceNameOf,
+  isSameInstance,
+  parseGrant,
+  whenAwaited,
+} from "../../record/grant.ts";
+import { hasUnmarked, uniqueValuesOf } from "../../record/unique-values.ts";
+import { resourceNameOf } from "../cache/resources.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
+import { ancestorsOf } from "../cluster/ancestors.ts";
+import { ifForbidden } from "../cluster/faults.ts";
+import type { PassContext } from "../context.ts";
+import type { ChildProblem } from "../status/refusals.ts";
+import { granteesWith, type Standing, standingOf, type Wish } from "./who-may-use.ts";
+
+export interface UniqueRequest extends Wish {
+  readonly standing: Standing;
+  /** For how long a value without a grant is still left to its former grantee, in milliseconds. */
+  readonly yieldsMs?: number | undefined;
+  /** Whether an instance above has it, whose status does not list this one yet. */
+  readonly isHandover?: boolean | undefined;
+}
+
+/** How long a grantee gets to take a lost grant again, before one that was waiting for it may. */
+const headStartMs = { here: 15_000, "before a restore": 600_000 } as const;
+
+/** @param problem what is wrong with the child already. One whose name is another's asks for nothing. */
+export async function requestValues(
+  change: Change,
+  live: KubernetesObject | undefined,
+  problem: ChildProblem | undefined,
+  context: PassContext,
+): Promise<{ readonly requests: readonly UniqueRequest[]; readonly problem?: ChildProblem }> {
+  const { parent, kind, upcomingValues } = context;
+  const requests: UniqueRequest[] = [];
+  for (const wish of wishesOf(change, live, context)) requests.push(await judgeWish(wish, parent.object, kind));
+  if (problem?.is === "foreign") return { requests };
+  // A child takes all its values or none, in a fixed order, so that two instances do not end up with half each.
+  for (const [index, request] of requests.entries())
+    if (upcomingValues && !requests.some(isTaken)) requests[index] = await take(request, kind);
+  const taken = requests.filter(isTaken);
+  if (taken.length === 0) return { requests };
+  const [values, isHandover] = [taken.map(({ value }) => value), taken.every((each) => each.isHandover)];
+  return { requests, problem: { is: "value taken", target: change.target, values, isHandover } };
+}
+
+function isTaken({ standing }: UniqueRequest): boolean {
+  return standing === "taken";
+}
+
+/** Whether the instance's status, which tenants cannot write, has this very object. A restored one has another uid. */
+export function wasApplied(live: KubernetesObject, instance: KubernetesObject): boolean {
+  return findRecord(instance, live)?.uid === recordedUid(live);
+}
+
+function wishesOf(
+  { target, action }: Change,
+  live: KubernetesObject | undefined,
+  { parent, kind, upcomingValues }: PassContext,
+): readonly Wish[] {
+  const instance = instanceNameOf(parent.object, kind.name);
+  const upcoming = upcomingValues?.upcoming.get(target.key) ?? [];
+  return [...uniqueValuesOf(target.body), ...upcoming].map((value) => {
+    const isReserved = upcoming.includes(value) || undefined;
+    // A tenant can remove `slipway/unique` from a live child, so only a preview trusts its absence.
+    const predatesMark =
+      live !== undefined &&
+      (upcomingValues ? isReserved && action === "unchanged" : hasUnmarked(live, target.body, value)) &&
+      wasApplied(live, parent.object);
+    return { instance, value, child: target.ref, live, isReserved, predatesMark };
+  });
+}
+
+export async function judgeWish(wish: Wish, instance: KubernetesObject, kind: RunningKind): Promise<UniqueRequest> {
+  const grant = await readGrant(wish.value, kind);
+  if (grant === undefined) {
+    const yieldsMs = yieldsFor(wish.value, instance, kind);
+    return yieldsMs > 0 ? { ...wish, standing: "taken", yieldsMs } : { ...wish, standing: "free" };
+  }
+  const isGrantee = (one: InstanceName): boolean => grant.grantees.some((each) => isSameInstance(each, one));
+  if (isGrantee(wish.instance)) return { ...wish, standing: standingOf(wish, grant) };
+  // The kind's own discovery may be older than a kind that nests it.
+  const kinds = await kind.options.client.kinds({ signal: kind.options.signal });
+  const above = (await ancestorsOf(instance, kind).catch(ifForbidden(() => []))).map(({ object, isConfirmed }) => ({
+    ...instanceNameOf(object, resourceNameOf(refOf(object), kinds)),
+    isConfirmed,
+  }));
+  const below = recordedChildren(instance)
+    .filter(({ uid }) => uid)
+    .map(refOfChild)
+    .map((ref) => ({ ...ref, definition: resourceNameOf(ref, kinds) }));
+  const related = { ...wish, relatives: [...above.filter(({ isConfirmed }) => isConfirmed), ...below] };
+  return { ...related, standing: standingOf(related, grant), isHandover: above.some(isGrantee) };
+}
+
+/** Stores the request, unless another instance has been faster. */
+export async function take(request: UniqueRequest, { options }: RunningKind): Promise<UniqueRequest> {
+  const grant = await options.grants?.update(
+    request.value,
+    (present) => granteesWith(request, present),
+    request.instance,
+  );
+  return { ...request, standing: grant === undefined ? "taken" : standingOf(request, grant) };
+}
+
+/** A user's preview may lack the right to read grants. */
+async function readGrant(value: string, { options }: RunningKind): Promise<Grant | undefined> {
+  const { grants, client, signal } = options;
+  if (grants !== undefined) return grants.get(value);
+  const ref = { ...controllerRevisions, namespace: kindsNamespace, name: grantNameOf(value) };
+  const stored = await client.get(ref, { signal }).catch(ifForbidden(() => undefined));
+  return stored && parseGrant(stored);
+}
+
+function yieldsFor(value: string, instance: KubernetesObject, { options: { grants, host } }: RunningKind): number {
+  const when = whenAwaited(instance, value);
+  if (when === undefined) return 0;
+  if (grants === undefined) return headStartMs[when];
+  const sinceMs = grants.missedSinceMs(value);
+  return sinceMs === undefined ? 0 : sinceMs + headStartMs[when] - host.now().getTime();
+}

@@ -1,0 +1,117 @@
+/** What a pass does about unique values once it has written and pruned. */
+
+import {
+  formatObjectKey,
+  type KubeClient,
+  type KubernetesObject,
+  type ObjectKey,
+  type ObjectRef,
+} from "@slipway/objects";
+import { isKindAbsent } from "@slipway/objects/cluster";
+import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
+import { instanceLabel } from "../../definition/names.ts";
+import type { Finding, Findings } from "../../record/findings.ts";
+import { awaitedAnnotation, formatAwaited, instanceNameOf, isSameInstance, whenAwaited } from "../../record/grant.ts";
+import { restoredRecordOf } from "../../record/instance-record.ts";
+import { describeValue, showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
+import { lastCompleted } from "../../release/decide/assignment.ts";
+import { resourceNameOf, resourceOf } from "../cache/resources.ts";
+import type { RunningKind } from "../cache/running-kind.ts";
+import { ifForbidden } from "../cluster/faults.ts";
+import type { PassContext } from "../context.ts";
+import { sentencesOf } from "../status/wording.ts";
+import { unwatched } from "../timing.ts";
+import { deleteCopy } from "./delete-copy.ts";
+import type { UniqueRequest } from "./request-values.ts";
+import { hasLive } from "./who-may-use.ts";
+
+interface Applied {
+  readonly context: PassContext;
+  readonly plan: { readonly requests: readonly UniqueRequest[] };
+  /** Of the children that are in their wanted state. */
+  readonly entries: ReadonlyMap<ObjectKey, unknown>;
+}
+
+export async function settleValues(applied: Applied): Promise<Findings> {
+  const { plan, context } = applied;
+  const { parent, cause, writer, kind } = context;
+  const findings: Finding[] = [];
+  for (const value of kind.options.grants?.valuesOf(parent.labels[instanceLabel] ?? "") ?? []) {
+    if (cause.isWholeRender) findings.push(...(await release(value, applied)));
+  }
+  const awaited = plan.requests.filter(({ standing }) => standing === "taken" || standing === "duplicate");
+  for (const request of awaited) findings.push(...(await awaitValue(request, context)));
+  const values = awaited.map(({ value }) => value);
+  const note = formatAwaited(parent.object, values);
+  const isKnown = (cause.isWholeRender || note !== undefined) && !awaited.some(({ yieldsMs }) => yieldsMs);
+  if (isKnown && note !== writer.instance.metadata.annotations?.[awaitedAnnotation])
+    await writer.annotate({ [awaitedAnnotation]: note });
+  return findings;
+}
+
+async function awaitValue(request: UniqueRequest, { parent, secrets, kind }: PassContext): Promise<Findings> {
+  const [{ value, child, live, yieldsMs }, { object: instance }] = [request, parent];
+  if (yieldsMs !== undefined) return [{ ...unwatched, recheckMs: yieldsMs }];
+  const message = secrets.mask(describeValue(value));
+  if (request.standing === "duplicate") {
+    const findings: Finding[] = [{ reason: "DuplicateValue", child, message }];
+    if (whenAwaited(instance, value) !== "here")
+      await kind.recordEvent(instance, "Warning", "DuplicateValue", sentencesOf(findings).join());
+    return findings;
+  }
+  kind.options.grants?.wakeOnChange(value, request.instance);
+  if (live === undefined || request.isHandover) return [];
+  // A child that was backed up before its value was marked lacks the annotation `slipway/unique`.
+  const hasValue = uniqueValuesOf(live).includes(value) || (restoredRecordOf(instance) && showsValue(live, value));
+  const stays = hasValue && (await deleteCopy(live, value, instance, kind));
+  return stays ? [{ reason: "CopyStays", child, message }] : [];
+}
+
+/** Takes the children out of a grant that are neither rendered with the value nor have it in the cluster. A grantee without children is removed. */
+async function release(value: string, { plan, entries, context }: Applied): Promise<Findings> {
+  const { parent, kind, client, signal } = context;
+  const { grants } = kind.options;
+  const grant = grants?.get(value);
+  const grantee = grant?.grantees.find((each) => isSameInstance(each, instanceNameOf(parent.object, kind.name)));
+  if (grant === undefined || grantee === undefined) return [];
+  const wanted = plan.requests.flatMap((each) => (each.value === value ? formatObjectKey(each.child) : []));
+  if (grantee.isReserved && wanted.length === 0 && mayBeMarkedLater(context)) return [unwatched];
+  const stays = async (ref: ObjectRef): Promise<boolean> => {
+    if (wanted.includes(formatObjectKey(ref))) return true;
+    const live = await readListed(ref, client, signal);
+    return live !== undefined && hasLive(grantee, live, grant, entries.has(formatObjectKey(ref)));
+  };
+  const kept: ObjectRef[] = [];
+  for (const ref of grantee.children)
+    if (await stays(ref).catch(ifForbidden(() => isMadeBy(kind, ref)))) kept.push(ref);
+  if (kept.length < grantee.children.length && (kept.length > 0 || wanted.length === 0))
+    await grants?.release(grant, grantee, kept);
+  return wanted.length === 0 && kept.length > 0 ? [unwatched] : [];
+}
+
+/** Whether the instance is to get a revision whose marks this pass does not know. */
+function mayBeMarkedLater({ upcomingValues, kind }: PassContext): boolean {
+  const { definition } = kind.state;
+  const { revision: latest = "", rollout } = statusOf(definition);
+  const isRejected = rollout?.revision === latest && rollout.stopped?.reason === "RevisionRejected";
+  const goal = isRejected || withdrawnOf(definition).includes(latest) ? lastCompleted(definition) : latest;
+  return definition.spec.hasUniqueValues === true && goal !== undefined && !upcomingValues?.revisions.includes(goal);
+}
+
+/** A child that cannot be read counts as live, unless its kind no longer makes such objects. */
+export function isMadeBy({ state }: RunningKind, ref: ObjectRef): boolean {
+  return state.definition.spec.creates.includes(resourceNameOf(ref, state.kinds));
+}
+
+/** Reads a child that a grant lists, in a version that is served today. */
+export async function readListed(
+  ref: ObjectRef,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<KubernetesObject | undefined> {
+  if (/[/%]|^\.{0,2}$/.test(ref.name)) return undefined; // the server has refused it
+  const { version } = resourceOf(ref, await client.kinds({ signal })) ?? ref;
+  return client
+    .get({ ...ref, version }, { signal })
+    .catch((error) => (isKindAbsent(error) ? undefined : Promise.reject(error)));
+}

@@ -1,0 +1,118 @@
+/** What will try a release, and what will not, in the words of a plan. */
+
+import { foldTexts, groupBy } from "@slipway/objects/facts";
+import { countInstances, listSome } from "../../definition/names.ts";
+import { isAffected } from "../../release/decide/blame.ts";
+import { idleIn, triableIn } from "../../release/decide/changes.ts";
+import type { Scheduled } from "../../release/decide/schedule.ts";
+import type { Behind } from "../../release/decide/standing.ts";
+import type { Member } from "../../release/decide/trees.ts";
+import { hasRegressed, verifiersOf } from "../../release/decide/verification-results.ts";
+import { verifiersWith } from "../../release/decide/verification-rounds.ts";
+import type { InstancePreview } from "../instances/preview.ts";
+
+type FindPreview = (member: Member) => InstancePreview | undefined;
+
+export function describeProof({ standings }: Scheduled, findPreview: FindPreview): readonly string[] {
+  const behind = standings.filter((each) => each.is === "behind");
+  const changed = behind.filter(({ target, trial }) => target.lagging.some(isAffected) || (trial && !trial.onlyFor));
+  const unrun = behind.flatMap(({ target }) =>
+    target.lagging.flatMap((member) => findPreview(member)?.unrun?.map((text) => about(member, text)) ?? []),
+  );
+  const skipped = changed.flatMap((each) => findSkippedHooks(each, findPreview));
+  return [
+    ...describeVerifications(behind, changed),
+    ...findUntried(behind),
+    ...foldTexts([...behind.flatMap(findRemoved), ...behind.flatMap(findNewStatuses), ...unrun, ...skipped]).map(
+      ({ text, items }) => `${text} (${count(items)})`,
+    ),
+  ];
+}
+
+function describeVerifications(behind: readonly Behind[], changed: readonly Behind[]): readonly string[] {
+  const all = changed.map(({ tree, target }) => verifiersWith(tree, target.lagging));
+  const used = groupBy(all.flat(), ({ id }) => id);
+  const alone = behind.flatMap(
+    ({ trial }) => trial?.verifiers.filter(({ id }) => trial.onlyFor?.includes(id) && !used.has(id)) ?? [],
+  );
+  const bare = all.filter(({ length }) => length === 0);
+  const lines = [
+    ...Array.from(
+      used.values(),
+      (some) => `${titleOf(some[0].member)}: ${some[0].name} has to pass after each move (${count(some)})`,
+    ),
+    ...new Set(
+      alone.map(({ member, name }) => `${titleOf(member)}: ${name} has changed, and is tried in one instance`),
+    ),
+  ];
+  if (bare.length === 0) return lines;
+  if (used.size > 0) return [...lines, `Only readiness verifies the others (${count(bare)})`];
+  return [
+    ...lines,
+    "Only readiness verifies this release. A kind can add a Job that tries each instance, with verify(job)",
+  ];
+}
+
+function findUntried(behind: readonly Behind[]): readonly string[] {
+  const triable = new Set(behind.flatMap((each) => (each.health === "down" ? [] : triableIn(each))));
+  const idle = behind.flatMap(idleIn).filter(({ change }) => !triable.has(change));
+  const down = behind.filter(
+    (each) => each.health === "down" && triable.size > 0 && triableIn(each).some((change) => !triable.has(change)),
+  );
+  const keys = listSome(down.map(({ tree }) => tree[0].instance.key));
+  return [
+    ...new Set(
+      idle.map(
+        ({ workload }) =>
+          `The new pod template of ${workload} is not tried, because no instance that gets it runs a pod`,
+      ),
+    ),
+    ...(down.length > 0
+      ? [`Some changes are not tried, because only instances that are not ready get them: ${keys}`]
+      : []),
+  ];
+}
+
+function findRemoved({ tree, target }: Behind): readonly Line[] {
+  const kept = verifiersWith(tree, target.lagging).map(({ id }) => id);
+  return verifiersOf(tree)
+    .filter((each) => hasRegressed(each) && !kept.includes(each.id))
+    .map(({ member, name }) => about(member, `${name} is removed although it fails, so that fault can reach everybody`))
+    .map((line) => ({ ...line, text: `Warning: ${line.text}` }));
+}
+
+/** A preview renders a parent with the present statuses of its children. */
+function findNewStatuses({ target }: Behind): readonly Line[] {
+  return target.lagging
+    .filter(({ kind, instance, ancestors }) => ancestors.length > 0 && kind.effects?.get(instance.key)?.changesStatus)
+    .map((member) => about(member, "its status changes, and this plan does not show what its parent makes of that"));
+}
+
+/** A `post-upgrade` hook runs only if its own instance is upgraded, and so is no test of a change beside it. */
+function findSkippedHooks({ tree, target }: Behind, findPreview: FindPreview): readonly Line[] {
+  const running = target.lagging
+    .flatMap((each) => findPreview(each)?.hooks ?? [])
+    .map(({ ref }) => `${ref.kind}/${ref.name}`);
+  const fact = "will not run, because the release changes another part of its tree. A Job with verify(job) would";
+  return tree
+    .filter((member) => !(target.lagging.includes(member) && isAffected(member)))
+    .flatMap((member) =>
+      (member.instance.postUpgradeHooks ?? [])
+        .filter((name) => !running.includes(name))
+        .map((name) => about(member, `the post-upgrade hook ${name} ${fact}`)),
+    );
+}
+
+type Line = Readonly<Record<"instance" | "text", string>>;
+
+function about(member: Member, text: string): Line {
+  return { instance: member.instance.key, text: `${titleOf(member)}: ${text}` };
+}
+
+function titleOf({ kind }: Member): string {
+  return kind.definition.spec.kind;
+}
+
+function count({ length }: readonly unknown[]): string {
+  return countInstances(length);
+}

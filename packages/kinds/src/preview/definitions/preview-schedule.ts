@@ -1,0 +1,164 @@
+/** Who would get a release when, read with a user's rights. */
+
+import { namespaces } from "@slipway/controller/kinds";
+import type { KubeClient, KubernetesObject } from "@slipway/objects";
+import { statusOf } from "../../definition/definition-status.ts";
+import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
+import { releaseAnnotation } from "../../definition/publication.ts";
+import { hasSameCode } from "../../operations/follow-rollout.ts";
+import { readInstances, unlessUnreadable } from "../../operations/read-linked.ts";
+import { type Scheduled, schedule } from "../../release/decide/schedule.ts";
+import { Forest } from "../../release/decide/trees.ts";
+import { type Kind, type KindFacts, kindsOf } from "../../release/stored/kind.ts";
+import { linkedWith, linkKinds, nameOf } from "../../release/stored/links.ts";
+import { describeOrder } from "../../release/view/describe-order.ts";
+import { findUnprovable, type PlannedStage, planStages } from "../../release/view/forecast.ts";
+import { resume } from "../../release/view/gates.ts";
+import type { InstancePreview } from "../instances/preview.ts";
+import { describeProof } from "./preview-proof.ts";
+
+export interface Schedule {
+  readonly stages: readonly PlannedStage[];
+  readonly notes: readonly string[];
+}
+
+type Lister = Pick<KubeClient, "list">;
+
+/** A definition that is about to be published, with what its preview has found. */
+export interface Published {
+  readonly definition: KindDefinition;
+  readonly preview: {
+    readonly revision: string;
+    readonly moving: readonly InstancePreview[];
+    readonly followsOuter?: boolean | undefined;
+  };
+}
+
+export interface ReleasePreview {
+  /** The published definitions, in the order in which they reach a tree. */
+  readonly ordered: readonly KindDefinition[];
+  /** A definition has none if its instances simply move in waves. */
+  readonly schedules: ReadonlyMap<KindDefinition, Schedule>;
+  /** What will verify the release, and what it leaves untried. */
+  readonly proof?: readonly string[] | undefined;
+  readonly notes: readonly string[];
+}
+
+export async function previewRelease(
+  published: readonly Published[],
+  client: Lister,
+  now: Date,
+  signal: AbortSignal,
+): Promise<ReleasePreview> {
+  const definitions = published.map(({ definition }) => definition);
+  const [ordered, schedules, notes]: [KindDefinition[], Map<KindDefinition, Schedule>, string[]] = [[], new Map(), []];
+  if (published.every(({ preview }) => preview.moving.length === 0)) return { ordered: definitions, schedules, notes };
+  const live = await readDefinitions(client, signal);
+  const listed = await client.list(namespaces, { signal }).catch(unlessUnreadable);
+  const byName = new Map(listed?.items.map(({ metadata }) => [metadata.name, metadata]));
+  const previews = new Map(
+    published.map(({ definition, preview }) => [
+      nameOf(definition),
+      new Map(preview.moving.map((each) => [each.instance, each])),
+    ]),
+  );
+  const proof: string[] = [];
+  for (const linked of linkKinds(afterPublishing(live, definitions))) {
+    const own = published.filter(({ definition }) => linked.includes(definition));
+    if (own.every(({ preview }) => preview.moving.length === 0)) {
+      ordered.push(...linked.filter((each) => definitions.includes(each)));
+      continue;
+    }
+    const kinds: KindFacts[] = [];
+    for (const each of linked) {
+      const present = live.find((other) => nameOf(other) === nameOf(each));
+      const { preview } = own.find(({ definition }) => definition === each) ?? {};
+      kinds.push({ ...asPublished(each, present, preview), instances: await readInstances(present, client, signal) });
+    }
+    for (const scheduled of schedule(kinds, { nowMs: now.getTime(), findNamespace: (name) => byName.get(name) })) {
+      if (scheduled.release.kinds.some(({ name }) => previews.get(name)?.size))
+        proof.push(...describeProof(scheduled, ({ kind, instance }) => previews.get(kind.name)?.get(instance.key)));
+      for (const kind of scheduled.release.kinds) {
+        const { definition, preview } = own.find((each) => nameOf(each.definition) === kind.name) ?? {};
+        const found = preview?.moving.length ? scheduleOf(kind, scheduled, listed !== undefined) : undefined;
+        if (definition && found) schedules.set(definition, found);
+      }
+    }
+    const changed = own.filter(({ preview }) => preview.moving.length > 0 || preview.followsOuter);
+    const retiring = changed.flatMap(({ definition, preview }) => (preview.followsOuter ? definition : []));
+    const order = describeOrder(
+      linked,
+      changed.map(({ definition }) => definition),
+      retiring,
+      kinds.flatMap(({ instances }) => instances),
+    );
+    ordered.push(...order.ordered.filter((each) => definitions.includes(each)));
+    notes.push(...order.notes);
+  }
+  return { ordered, schedules, notes, proof: [...new Set(proof)] };
+}
+
+/** The kind as the controller would see it once all of the publication has arrived, without its instances. */
+function asPublished(
+  next: KindDefinition,
+  present: KindDefinition | undefined,
+  preview?: Published["preview"],
+): Omit<KindFacts, "instances"> {
+  const revision = preview?.revision ?? statusOf(present).revision ?? "";
+  const { [releaseAnnotation]: _, ...annotations } = (present ?? next).metadata.annotations ?? {};
+  const metadata = { ...(present ?? next).metadata, annotations };
+  const isSpared = ({ changes, hooks, waits, unrendered }: InstancePreview): boolean =>
+    changes.length === 0 && (hooks ?? waits ?? unrendered) === undefined;
+  return {
+    definition: { ...next, metadata, status: { ...statusOf(present), revision } } as KindDefinition, // the status is a copy
+    effects: new Map(preview?.moving.map(({ instance, effects }) => [instance, effects])),
+    unaffected: new Set(preview?.moving.filter(isSpared).map(({ instance }) => instance)),
+  };
+}
+
+function scheduleOf(kind: Kind, scheduled: Scheduled, hasNamespaces: boolean): Schedule | undefined {
+  const paused = kind.record.paused === undefined ? [] : [`The rollout is paused. To go on: ${resume(kind)}`];
+  if (!hasNamespaces)
+    return {
+      stages: [],
+      notes: [...paused, "Stages and maintenance windows are not shown, because you may not list Namespaces."],
+    };
+  const [stages, notes] = [planStages(kind, scheduled), [...paused, ...findUnprovable(kind, scheduled)]];
+  return stages.length + notes.length === 0 ? undefined : { stages, notes };
+}
+
+/** The keys of a kind's instances that stay where they are, because their trees are paused, held or skipped. */
+export async function findLeftOut(
+  definition: KindDefinition,
+  released: readonly KindDefinition[],
+  live: readonly KubernetesObject[],
+  client: Lister,
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> {
+  const present = live as readonly KindDefinition[]; // by their CRD
+  const linked = linkedWith(definition, afterPublishing(present, released));
+  if (linked.length === 1) return new Set();
+  const facts: KindFacts[] = [];
+  for (const each of linked) {
+    const stored = present.find((other) => nameOf(other) === nameOf(each));
+    // A new revision ends the skips of its kind.
+    const keepsCode = stored !== undefined && hasSameCode(stored.spec, each.spec);
+    facts.push({
+      definition: keepsCode ? { ...stored, spec: each.spec } : each,
+      instances: await readInstances(stored, client, signal),
+    });
+  }
+  const members = new Forest(kindsOf(facts)).trees.flat().filter(({ kind }) => kind.name === nameOf(definition));
+  return new Set(members.flatMap(({ instance, leftOut }) => (leftOut === undefined ? [] : instance.key)));
+}
+
+async function readDefinitions(client: Lister, signal: AbortSignal): Promise<readonly KindDefinition[]> {
+  return (await client.list(kindDefinitionKind, { signal })).items as readonly KindDefinition[]; // by their CRD
+}
+
+function afterPublishing(
+  live: readonly KindDefinition[],
+  released: readonly KindDefinition[],
+): readonly KindDefinition[] {
+  return [...new Map([...live, ...released].map((each) => [nameOf(each), each])).values()];
+}

@@ -1,0 +1,186 @@
+/** Turns the plan of a pass into what a preview shows. Secret values are masked. */
+
+import type { Change } from "@slipway/deploy";
+import { describeConsequence, listClaims, refOfChild, shortName, type Topic } from "@slipway/deploy/engine";
+import { type Difference, formatObjectKey, MASK, type ObjectRef } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { isVerification, offeredActionsOf, rollsOut } from "@slipway/objects/facts";
+import type { SecretValues } from "@slipway/objects/secrets";
+import type { Cost } from "../../instances/consequences/verdicts.ts";
+import type { PassContext } from "../../instances/context.ts";
+import { declareHooks } from "../../instances/hooks/declare-hooks.ts";
+import type { HookPreview } from "../../instances/hooks/plan-hooks.ts";
+import type { PassPlan } from "../../instances/plan/plan-pass.ts";
+import { actionsIn } from "../../instances/render/action-marks.ts";
+import { isProvisional, listsAll } from "../../instances/render/extent.ts";
+import { recordedChildren } from "../../record/children.ts";
+import { declaredHooksOf } from "../../record/declared-hooks.ts";
+import { keyOfEntry } from "../../render/secret-keys.ts";
+
+export interface ChildChange {
+  /**
+   * `keep`: the code no longer makes it, but it is never pruned, like a volume claim. `generate`: the instance, which `ref`
+   * then names, gets new values from `secret()`.
+   */
+  readonly action: "create" | "change" | "recreate" | "delete" | "keep" | "generate";
+  readonly ref: ObjectRef;
+  readonly differences: readonly Difference[];
+  /** Whether the change replaces running pods. */
+  readonly restarts: boolean;
+  /** The nested instance whose child it is, such as `Database/shop`. @default the previewed instance */
+  readonly parent?: string | undefined;
+}
+
+/** One line of a plan's summary. */
+export interface PlannedConsequence {
+  readonly topic: Topic;
+  /** For example `ClaimUnmounted`. Later releases add others. */
+  readonly reason: string;
+  readonly text: string;
+  /** @default false */
+  readonly isRefused?: boolean | undefined;
+}
+
+/** @param knowsSecrets whether the context's `secrets` has all that the live children may hold. If not, no live value is shown. */
+export function describeChildren(plan: PassPlan, context: PassContext, knowsSecrets: boolean): readonly ChildChange[] {
+  const has = (reason: Cost["reason"], ref: ObjectRef): boolean =>
+    plan.costs.some((each) => each.reason === reason && each.ref === ref);
+  const due = plan.dropped.filter(({ prune }) => prune !== "AfterNextChange");
+  const other = (action: "delete" | "keep", ref: ObjectRef): ChildChange => ({
+    action,
+    ref,
+    differences: [],
+    restarts: false,
+  });
+  return [
+    ...newValues(context),
+    ...plan.changes.flatMap((change) =>
+      describe(change, has("Restarted", change.target.ref), context.secrets, knowsSecrets),
+    ),
+    ...due.map(({ ref }) => other(has("Deleted", ref) ? "delete" : "keep", ref)),
+    ...leftBehind(plan, context).map((ref) => other("keep", ref)),
+  ];
+}
+
+export function describeCosts(
+  costs: readonly Cost[],
+  changes: readonly ChildChange[],
+  secrets: SecretValues,
+): readonly PlannedConsequence[] {
+  const isSaid = (ref: ObjectRef): boolean =>
+    costs.some((each) => each.reason === "ClaimUnmounted" && formatObjectKey(each.ref) === formatObjectKey(ref));
+  const others = changes.flatMap(({ action, ref, differences }): PlannedConsequence[] => {
+    if (action === "keep" && !isSaid(ref))
+      return [{ topic: "Data", reason: "LeftBehind", text: `${shortName(ref)} is left behind` }];
+    const keys = action === "generate" ? differences.map(({ path }) => JSON.stringify(path)) : [];
+    return keys.map((key) => ({
+      topic: "Credentials",
+      reason: "SecretGenerated",
+      text: `secret(${key}) gets a new value`,
+    }));
+  });
+  return [...costs.map(describeCost), ...others].map((each) => ({ ...each, text: secrets.mask(each.text) }));
+}
+
+function describeCost(cost: Cost): PlannedConsequence {
+  const [{ topic, text }, { reason, ref, verdict }] = [describeConsequence(cost), cost];
+  if (cost.reason === "ClaimsScaledAway" && verdict === "withheld")
+    return {
+      topic,
+      reason: "ReplicasKept",
+      text: `${shortName(ref)} keeps its ${cost.from} replicas, because with ${cost.to} it would lose the claim ${listClaims(cost.claims)}`,
+    };
+  const sentence =
+    text === "" || text.startsWith("it ") ? shortName(ref) + text.slice(2) : `${shortName(ref)}: ${text}`;
+  return { topic, reason, text: sentence, ...(verdict === "refused" && { isRefused: true }) };
+}
+
+/** The names that have a secret in them, each with its masked form. */
+export function maskNames(
+  objects: readonly { readonly ref: ObjectRef }[],
+  secrets: SecretValues,
+): readonly (readonly [string, string])[] {
+  return objects.flatMap(({ ref: { kind, name } }) => {
+    const shown = secrets.mask(`${kind}/${name}`).replace(/^[^/]*\//, "");
+    return shown === name ? [] : [[name, shown] as const];
+  });
+}
+
+/** A renamed key gets a new password, which the masked change of a Secret would not show. */
+function newValues({ parent, rendered }: PassContext): readonly ChildChange[] {
+  const differences = Object.keys(rendered.generated)
+    .map(keyOfEntry)
+    .map((path): Difference => ({ change: "added", path, after: MASK }));
+  return differences.length === 0
+    ? []
+    : [{ action: "generate", ref: refOf(parent.object), differences, restarts: false }];
+}
+
+/** The children that exist and are neither wanted nor pruned. Renaming a claim leaves its data in one of these. */
+function leftBehind(
+  { changes, dropped, hooks, live }: PassPlan,
+  { parent, rendered }: PassContext,
+): readonly ObjectRef[] {
+  if (isProvisional(rendered)) return [];
+  const handled = new Set(
+    [...changes.map(({ target }) => target), ...dropped, ...hooks].map(({ ref }) => formatObjectKey(ref)),
+  );
+  return recordedChildren(parent.object)
+    .map(refOfChild)
+    .filter((ref) => {
+      const key = formatObjectKey(ref);
+      return !handled.has(key) && live.has(key) && live.get(key)?.metadata.deletionTimestamp === undefined;
+    });
+}
+
+function describe(
+  change: Change,
+  restarts: boolean,
+  secrets: SecretValues,
+  knowsSecrets: boolean,
+): readonly ChildChange[] {
+  if (change.action === "unchanged" || change.action === "blocked") return [];
+  const { ref } = change.target;
+  if (change.action === "create") return [{ action: change.action, ref, differences: [], restarts: false }];
+  const differences = (change.differences ?? []).map((difference) =>
+    secrets.maskDifference(knowsSecrets ? difference : withoutLiveValue(difference)),
+  );
+  if (change.action === "recreate") return [{ action: "recreate", ref, differences, restarts: rollsOut(ref) }];
+  // A new version of the kind reaches the owner references whichever revision an instance runs.
+  const isOwnerVersion = ({ path }: Difference): boolean => /^metadata\.ownerReferences\b.*\.apiVersion$/.test(path);
+  return differences.every(isOwnerVersion) ? [] : [{ action: "change", ref, differences, restarts }];
+}
+
+function withoutLiveValue(difference: Difference): Difference {
+  return "before" in difference && difference.change !== "reordered" ? { ...difference, before: MASK } : difference;
+}
+
+/** How the actions of a render differ from those that the instance offers now. */
+export function describeOffers({ parent, rendered }: PassContext): readonly string[] {
+  if (!listsAll(rendered)) return [];
+  const before = offeredActionsOf(parent.object);
+  const after = actionsIn(rendered.actionMarks);
+  return [
+    ...after
+      .filter((name) => !before.includes(name) && !isVerification(name))
+      .map((name) => `${name} is new, and runs only on request`),
+    ...before.filter((name) => !after.includes(name)).map((name) => `${name} is no longer offered`),
+  ];
+}
+
+/** The hooks and actions that a revision changes although no release runs them, so that their faults show only when they are needed. */
+export function describeUnrun(
+  plan: PassPlan,
+  running: readonly HookPreview[],
+  context: PassContext,
+): readonly string[] {
+  const [present, offered] = [declaredHooksOf(context.parent.object), offeredActionsOf(context.parent.object)];
+  return declareHooks(plan.hooks, context).flatMap(({ kind, name, events, actions, form }) => {
+    const runs = actions.some(isVerification) || running.some(({ ref }) => ref.kind === kind && ref.name === name);
+    if (runs || present.length === 0 || present.some((each) => each.form === form)) return [];
+    return [
+      ...(events.length > 0 ? [`the ${events.join(" and ")} hook ${kind}/${name}`] : []),
+      ...actions.flatMap((each) => (offered.includes(each) ? `the action ${each}` : [])),
+    ].map((subject) => `${subject} has changed, and will not run in this release`);
+  });
+}

@@ -1,0 +1,98 @@
+/** What a preview of one instance needs, and what it finds. */
+
+import type { Reader, RequestChange } from "@slipway/deploy/engine";
+import type { KubernetesObject, ObjectRef } from "@slipway/objects";
+import type { Revision } from "../../definition/revision.ts";
+import type { RunningKind } from "../../instances/cache/running-kind.ts";
+import type { Fault } from "../../instances/cluster/faults.ts";
+import type { HookPreview } from "../../instances/hooks/plan-hooks.ts";
+import type { RenderRequest } from "../../instances/render/render-request.ts";
+import type { Effects } from "../../release/stored/kind.ts";
+import type { Above } from "./changes-above.ts";
+import type { ChildChange, PlannedConsequence } from "./describe-plan.ts";
+import type { AddRunningSecrets } from "./running-secrets.ts";
+
+/** What a revision or an edit would do to one instance, and to those that it nests. Secret values are masked. */
+export interface InstancePreview {
+  /** `namespace/name` */
+  readonly instance: string;
+  /** Why it would stall. `isNew` unless it is stalled for that reason already. */
+  readonly failure?: { readonly reason: string; readonly message: string; readonly isNew: boolean } | undefined;
+  /** Present if a right to read was missing, so that nothing else is known. */
+  readonly unrendered?: { readonly uid: string } | undefined;
+  /** What `need` lacks, or a kind that the cluster does not serve. The changes are then only those that can be made without it. */
+  readonly waits?: string | undefined;
+  /** Risks that no wave can see, such as pods that keep old values. @default none */
+  readonly warnings?: readonly string[] | undefined;
+  /** What the change costs. An instance that would fail has those that could be found. @default none */
+  readonly consequences?: readonly PlannedConsequence[] | undefined;
+  /** The texts of the consequences for data. @default none */
+  readonly data?: readonly string[] | undefined;
+  /** The workloads that it would gain, as `previewsForReader` names them. @default none */
+  readonly newWorkloads?: readonly string[] | undefined;
+  /** How much more CPU, memory and storage it would request. @default the same as today */
+  readonly requests?: readonly RequestChange[] | undefined;
+  /** Each name of an object that has a secret in it, and what `previewsForReader` shows in its place. @default none */
+  readonly maskedNames?: readonly (readonly [string, string])[] | undefined;
+  /** The hooks that would run, in their order. @default none */
+  readonly hooks?: readonly HookPreview[] | undefined;
+  /** A sentence for each action that it would gain or lose. @default none */
+  readonly actions?: readonly string[] | undefined;
+  /** A sentence for each hook and action that would change without running. @default none */
+  readonly unrun?: readonly string[] | undefined;
+  /** What the scheduler needs to know about a revision. It is absent for an edit, and if the preview has failed. */
+  readonly effects?: Effects | undefined;
+  /** Empty if its children stay as they are. */
+  readonly changes: readonly ChildChange[];
+}
+
+/** A preview, and whether its failure may pass by itself. */
+export interface PreviewAttempt extends InstancePreview {
+  /** The objects that its hooks would create and keep. @default none */
+  readonly newHooks?: readonly ObjectRef[] | undefined;
+  /** @default none */
+  readonly values?: readonly UniqueValue[] | undefined;
+  readonly fault?: Fault | undefined;
+}
+
+interface UniqueValue {
+  readonly value: string;
+  /** Masked. */
+  readonly description: string;
+  /** Whether the instance is ready without it today. */
+  readonly isNew: boolean;
+  readonly isDuplicate: boolean;
+}
+
+export interface Failure extends Pick<InstancePreview, "consequences"> {
+  readonly reason: string;
+  readonly message: string;
+  readonly fault?: Fault | undefined;
+  /** @default unless the instance is stalled for that reason already */
+  readonly isNew?: boolean | undefined;
+}
+
+export interface PreviewOccasion {
+  readonly reader: Reader;
+  /** Needed wherever the differences are shown. */
+  readonly addRunningSecrets?: AddRunningSecrets | undefined;
+  /** @default nested instances are not previewed */
+  readonly findNested?: FindNested | undefined;
+  /** The instance as the cluster has it, if the previewed one is edited. @default it is not edited */
+  readonly stored?: KubernetesObject | undefined;
+  /** @default it is the outermost instance of the preview */
+  readonly above?: Above | undefined;
+  /** Hears what the outermost render looks up. */
+  readonly onRead?: RenderRequest["onRead"];
+}
+
+/** A kind whose instances can be previewed one by one. */
+export interface OpenedKind {
+  readonly kind: RunningKind;
+  /** The revision that an instance runs when the change reaches it. A new one has no `status`. */
+  revisionFor(instance: KubernetesObject): Promise<Revision | undefined>;
+  readonly addRunningSecrets?: AddRunningSecrets | undefined;
+}
+
+/** Resolves to `undefined` for an object that is no instance of a kind, and rejects if its kind cannot be read. */
+export type FindNested = (ref: ObjectRef) => Promise<OpenedKind | undefined>;

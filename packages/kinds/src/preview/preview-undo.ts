@@ -1,0 +1,122 @@
+/** The plan of `slipway kinds undo`. It reads with the caller's rights, and writes nothing. */
+import { controllerRevisions } from "@slipway/controller/kinds";
+import { mapBounded, readingOnce, shortName } from "@slipway/deploy/engine";
+import type { KubeClient, KubernetesObject } from "@slipway/objects";
+import { withdrawnAnnotation, withdrawnOf } from "../definition/definition-status.ts";
+import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../definition/kind-definition.ts";
+import { parseKey } from "../definition/names.ts";
+import { readMembers } from "../operations/read-linked.ts";
+import { readRevision } from "../operations/read-revisions.ts";
+import type { UndoScope } from "../operations/undo-and-resume.ts";
+import { lastCompleted } from "../release/decide/assignment.ts";
+import { withdrawnAfterUndo } from "../release/decide/return.ts";
+import { isDown, type Member } from "../release/decide/trees.ts";
+import { nameOf } from "../release/stored/links.ts";
+import type { Renderer } from "../render/renderer.ts";
+import { convertSchema } from "../schema/convert.ts";
+import { describeSchemaChanges } from "../schema/describe-changes.ts";
+import type { InstancePreview } from "./instances/preview.ts";
+import { previewReturn } from "./instances/preview-return.ts";
+import { previewsForReader } from "./preview-for-reader.ts";
+import { planningClient } from "./preview-lookups.ts";
+import { PublishedKinds } from "./published-kinds.ts";
+
+/** Gets each part of the plan as soon as it is known, so that a caller who cannot wait has those. */
+interface UndoListener {
+  onInstance(kind: string, preview: InstancePreview): void;
+  /** Something that the undo does not take back. `instance` is absent if it is about the whole kind. */
+  onLasting(kind: string, text: string, instance?: string): void;
+}
+
+interface Access {
+  readonly client: KubeClient;
+  readonly renderer: Renderer;
+  readonly signal: AbortSignal;
+}
+
+/** @throws if a right is missing, or a request fails */
+export async function previewUndo(
+  { undone, linked }: UndoScope,
+  access: Access,
+  listener: UndoListener,
+): Promise<void> {
+  const [client, { signal }] = [planningClient(access.client), access];
+  const members = await readMembers(linked, client, signal);
+  const after = new Map(undone.map((each) => [nameOf(each), asUndone(each, members)]));
+  for (const definition of after.values())
+    for (const text of await findSchemaChanges(definition, access)) listener.onLasting(definition.spec.kind, text);
+
+  const get: KubeClient["get"] = async (ref, options) =>
+    (ref.group === kindDefinitionKind.group && after.get(ref.name)) || client.get(ref, options);
+  await using kinds = new PublishedKinds({
+    ...access,
+    client: { ...client, get },
+    kinds: await client.kinds({ signal }),
+  });
+  const returns = ({ kind, instance }: Member): boolean =>
+    instance.isActive && withdrawnOf(after.get(kind.name) ?? kind.definition).includes(instance.revision);
+  const read = async ({ kind: { definition }, instance }: Member): Promise<KubernetesObject | undefined> => {
+    const { group, version, kind } = definition.spec;
+    return client.get({ group, version, kind, ...parseKey(instance.key) }, { signal });
+  };
+  const reader = readingOnce(client);
+  await mapBounded([...new Set(members.filter(returns).map(({ tree }) => tree))], 8, async (tree) => {
+    const returning = (await mapBounded(tree.filter(returns), 8, read)).filter((each) => each !== undefined);
+    const previews = await previewReturn(returning, kinds.find, reader);
+    const unknown = previews.find(({ fault }) => fault === "authorization" || fault === "outage");
+    if (unknown !== undefined) throw new Error(unknown.failure?.message);
+    const stays = !tree.some(isDown) && previews.some(stalls);
+    const [root] = tree;
+    if (stays) listener.onLasting(root.kind.definition.spec.kind, stalledTree, root.instance.key);
+    const shown = await previewsForReader(stays ? previews.filter(stalls) : previews, { ...access, client, reader });
+    for (const { kind, ...preview } of shown) {
+      listener.onInstance(kind, preview);
+      if (preview.failure && !stalls(preview)) listener.onLasting(kind, keptData, preview.instance);
+      for (const text of findLostDefaults(preview)) listener.onLasting(kind, text, preview.instance);
+    }
+  });
+}
+
+const keptData = "it keeps its children as they are, because the earlier code would unmount a claim";
+const stalledTree = "the earlier code would stall its tree, which stays as it is until slipway rollback or a fix";
+
+/** An instance that would lose a claim stays by itself. */
+function stalls({ failure, consequences = [] }: InstancePreview): boolean {
+  return failure !== undefined && !consequences.some(({ isRefused }) => isRefused);
+}
+
+function asUndone(definition: KindDefinition, members: readonly Member[]): KindDefinition {
+  const instances = members.flatMap(({ kind, instance }) => (kind.name === nameOf(definition) ? instance : []));
+  const annotations = {
+    ...definition.metadata.annotations,
+    [withdrawnAnnotation]: withdrawnAfterUndo(definition, instances).join(),
+  };
+  return { ...definition, metadata: { ...definition.metadata, annotations } };
+}
+
+/** How the schema differs from the one with which the earlier code was published. */
+async function findSchemaChanges(
+  definition: KindDefinition,
+  { client, renderer, signal }: Access,
+): Promise<readonly string[]> {
+  const name = lastCompleted(definition) ?? "";
+  const stored = await client.get({ ...controllerRevisions, namespace: kindsNamespace, name }, { signal });
+  const revision = stored && readRevision(stored);
+  const earlier = revision && (await renderer.specSchema?.(revision.name, revision.code));
+  if (typeof earlier !== "object") return [];
+  const { withKubernetesTypes } = await import("../author/expand-kubernetes-types.ts");
+  const { schemas } = await withKubernetesTypes({ schemas: { spec: earlier }, problems: [] });
+  return describeSchemaChanges("spec", convertSchema(schemas.spec, "spec").schema, definition.spec.schema.spec);
+}
+
+/** Admission gives an object the default class when it is created, and never again. */
+function findLostDefaults({ changes }: InstancePreview): readonly string[] {
+  return changes.flatMap(({ action, ref, differences }) =>
+    differences
+      .filter(({ change, path }) => action === "change" && change === "removed" && /^spec\.\w+ClassName$/.test(path))
+      .map(
+        ({ path }) =>
+          `${shortName(ref)} is left without ${path}, because the server gives a default only at creation. Name the class in new code`,
+      ),
+  );
+}

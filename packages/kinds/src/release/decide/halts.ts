@@ -1,0 +1,44 @@
+/** What keeps a whole release from moving until a person acts. The troubles of its own kinds count, and of those that it nests. */
+
+import { isPaused, isStopped, isUnderWay, type Kind } from "../stored/kind.ts";
+import type { Release } from "./release.ts";
+import { lags } from "./trees.ts";
+
+export interface Halt {
+  readonly for: "halt";
+  /** The kind on which a person has to act. */
+  readonly by: Kind;
+  readonly state: "stopped" | "refused" | "withdrawn" | "halted by an undo";
+}
+
+function concerning({ members, kinds, fleet }: Release): readonly Kind[] {
+  return fleet.kinds.filter((each) => members.includes(each) || kinds.some(({ nested }) => nested.includes(each.name)));
+}
+
+export function findHalt(release: Release): Halt | undefined {
+  // Stages that cannot be read might have held a nested instance back.
+  const refused =
+    concerning(release).find(({ refusal }) => refusal === "other") ??
+    release.fleet.kinds.find(({ hasValidStages }) => !hasValidStages);
+  if (refused !== undefined) return { for: "halt", by: refused, state: "refused" };
+  const stopped = concerning(release).find(isStopped);
+  if (stopped !== undefined) return { for: "halt", by: stopped, state: "stopped" };
+  const halted = release.kinds.find((each) => findUndone(each, release).length > 0);
+  return halted && { for: "halt", by: halted, state: "halted by an undo" };
+}
+
+/** The kinds whose undo halts `kind`, which then needs its own `resume`. */
+export function findUndone({ record }: Kind, release: Release): readonly Kind[] {
+  return concerning(release).filter(
+    ({ isWithdrawn, latest }) => isWithdrawn && !record.release.without?.includes(latest),
+  );
+}
+
+/** The pause of a nested kind counts only while that has something to roll out. */
+export function findPause(release: Release): Kind | undefined {
+  const { members, fleet } = release;
+  return concerning(release).find(
+    (each) =>
+      isPaused(each) && (members.includes(each) || (isUnderWay(each) && fleet.forest.membersOf(each).some(lags))),
+  );
+}

@@ -1,0 +1,44 @@
+/** An instance that appears in a tree gets its kind's revision from the last target that the tree took. */
+
+import { rolloutRecordOf } from "../../definition/rollout-record.ts";
+import { canShareTree, isUnderWay, type Kind } from "../stored/kind.ts";
+import type { Fleet } from "./release.ts";
+import { isUnproven } from "./revision-change.ts";
+import type { Member } from "./trees.ts";
+
+/** Returns `undefined` if the tree runs only stable revisions. The tree is not in the middle of a turn. */
+export function revisionInTree(kind: Kind, parent: Member): string | undefined {
+  const movedMs = ({ instance }: Member): number => Date.parse(instance.change?.tree?.movedAt ?? "") || 0;
+  const others = parent.tree
+    .filter(({ kind, instance: { revision } }) => revision !== "" && !kind.withdrawn?.includes(revision))
+    .sort((a, b) => movedMs(b) - movedMs(a));
+  const siblings = others.filter((each) => each.kind === kind).map(({ instance }) => instance.revision);
+  // A release that has stopped halfway through a tree spreads no further in it.
+  if (siblings.length > 0) return siblings.find((each) => each !== kind.latest) ?? kind.latest;
+  for (const { kind: other, instance } of others) {
+    const { revision, change } = instance;
+    // The kinds of a release become stable one after the other.
+    const isSameRelease = other.record.release.revisions.includes(kind.latest);
+    if (revision === other.stable && !(isSameRelease && isUnderWay(other))) continue;
+    // An instance that was restored, or created with its revision, has noted no target.
+    const together = revision === other.latest && isSameRelease;
+    const taken = change?.tree?.target ?? (together ? { [kind.name]: kind.latest } : {});
+    const found = isUnproven(revision, other) ? taken[kind.name] : kind.record.release.beside?.[revision];
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** For the record: an entry follows the stable revision of `kind` until the other kind has a new revision, and stays while it is in use. */
+export function besideOf(kind: Kind, { kinds }: Fleet): Readonly<Record<string, string>> | undefined {
+  if (!kinds.some(({ nested }) => nested.includes(kind.name))) return undefined;
+  const known = kind.record.release.beside ?? {};
+  const beside: Record<string, string> = {};
+  for (const other of kinds.filter((each) => each !== kind && canShareTree(each, kind, kinds))) {
+    const recorded = rolloutRecordOf(other.definition)?.instances ?? []; // a restore may bring these back
+    for (const { revision } of [...other.instances, ...recorded])
+      if (known[revision] !== undefined) beside[revision] = known[revision];
+    beside[other.stable] = (isUnderWay(other) ? known[other.stable] : undefined) ?? kind.stable;
+  }
+  return Object.fromEntries(Object.entries(beside).sort(([a], [b]) => (a < b ? -1 : 1)));
+}

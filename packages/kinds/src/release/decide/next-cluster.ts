@@ -1,0 +1,43 @@
+/** Whether a cluster has proved a revision, so that a release may go on to the next cluster. */
+
+import type { KubernetesObject } from "@slipway/objects";
+import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
+import { lastCompleted } from "./assignment.ts";
+
+const words = {
+  absent: "has not got the release",
+  withdrawn: "is withdrawn",
+  stopped: "is stopped",
+  approval: "waits for approval",
+  paused: "is paused",
+  unproved: "waits for a proof",
+  moving: "is rolling out",
+  proved: "is proved",
+} as const;
+
+export interface ReleaseStanding {
+  /** `absent`: the kind's latest revision is another one. */
+  readonly state: keyof typeof words;
+  /** Follows the kind's name. */
+  readonly words: string;
+  /** Whether the next cluster has to wait. */
+  readonly holdsUp: boolean;
+}
+
+export function standingInRelease(definition: KubernetesObject | undefined, revision: string): ReleaseStanding {
+  const state = stateIn(definition, revision);
+  const isIdle = state === "approval" && statusOf(definition).rollout?.gate?.changesNothing === true;
+  return { state, words: words[state], holdsUp: state !== "proved" && !isIdle };
+}
+
+/** A revision is stable once it has its proof, although some tenants may still wait for their windows or actions. */
+function stateIn(definition: KubernetesObject | undefined, revision: string): ReleaseStanding["state"] {
+  const { revision: latest, rollout } = statusOf(definition);
+  if (definition !== undefined && withdrawnOf(definition).includes(revision)) return "withdrawn";
+  if (definition === undefined || latest !== revision) return "absent";
+  if (rollout?.stopped !== undefined || rollout?.waitsFor !== undefined) return "stopped";
+  const reason = rollout?.gate?.reason;
+  if (reason === "Approval" || reason === "Paused") return reason === "Approval" ? "approval" : "paused";
+  if (reason === "Proof") return "unproved";
+  return lastCompleted(definition) === revision && !(rollout?.isReturn && rollout.wave?.length) ? "proved" : "moving";
+}

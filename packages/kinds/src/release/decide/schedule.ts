@@ -1,0 +1,71 @@
+/**
+ * The scheduler. It is pure, so the same stored state gives the same steps:
+ *
+ *     definitions, instances, decisions, records, the time ──▶ target ──▶ standing ──▶ step ──▶ statuses
+ *
+ * `target.ts`, `standing.ts`, `step.ts`, `stages.ts` and `waves.ts` say who moves next, and why. `trial.ts` and
+ * `verification.ts` add the verifications.
+ */
+
+import type { KindDefinition } from "../../definition/kind-definition.ts";
+import type { VerificationRequest } from "../../record/verifications.ts";
+import type { FindNamespace } from "../stored/calendar.ts";
+import { isStopped, type Kind, type KindFacts, kindsOf } from "../stored/kind.ts";
+import { nameOf } from "../stored/links.ts";
+import { membershipOf } from "./grouping.ts";
+import { type Leader, type Release, releasesOf } from "./release.ts";
+import { type Standing, standingOf } from "./standing.ts";
+import { nextStep } from "./step.ts";
+import type { Step } from "./step-types.ts";
+import { Forest, type Member, type Tree } from "./trees.ts";
+import { requestsOf } from "./verification-steps.ts";
+
+export interface Cluster extends Leader {
+  readonly findNamespace?: FindNamespace | undefined;
+  /** All definitions, linked or not. @default only the linked ones */
+  readonly definitions?: readonly KindDefinition[] | undefined;
+}
+
+export interface Scheduled {
+  readonly release: Release;
+  readonly standings: readonly Standing[];
+  readonly step: Step;
+  readonly requests: ReadonlyMap<Member, VerificationRequest>;
+}
+
+/**
+ * Decides the next step of each release of some linked kinds. Every kind is a member of one.
+ *
+ * @param linked each kind after those that it nests
+ */
+export function schedule(linked: readonly KindFacts[], cluster: Cluster): readonly Scheduled[] {
+  const stored = kindsOf(linked, cluster.findNamespace, cluster.nowMs);
+  const unlinked = cluster.definitions?.filter((each) => !stored.some(({ name }) => name === nameOf(each))) ?? [];
+  const membership = membershipOf(stored, [...linked.map(({ definition }) => definition), ...unlinked]);
+  const taken = new Map<Tree, Kind>();
+  const releases = releasesOf(membership, {
+    ...cluster,
+    kinds: membership.kinds,
+    forest: new Forest(membership.kinds),
+    taken,
+  });
+  for (const { turn, kinds, wave, arrival } of releases)
+    if (turn?.sinceMs !== undefined && arrival === undefined && !kinds.some(isStopped))
+      for (const { tree, kind } of wave) taken.set(tree, kind);
+
+  return releases.map((release) => {
+    const standings = release.trees.map((tree) => standingOf(tree, release));
+    const step = nextStep(release, standings);
+    if (step.do === "move") for (const { tree, kind } of step.members) taken.set(tree, kind);
+    if (step.do === "wait" && step.for === "verification")
+      for (const { tree } of step.trials) taken.set(tree, release.kinds[0] as Kind); // a release that waits has one
+    return { release, standings, step, requests: requestsOf(release, step, standings) };
+  });
+}
+
+/** By instance. A release asks all members of its trees, whichever releases their kinds are in, and one that waits for the answer comes first. */
+export function requestsFor(kind: Kind, all: readonly Scheduled[]): ReadonlyMap<string, VerificationRequest> {
+  const isWaiting = ({ step }: Scheduled): number => Number(step.do === "wait" && step.for === "verification");
+  const asked = all.toSorted((a, b) => isWaiting(a) - isWaiting(b)).flatMap(({ requests }) => [...requests]);
+  return new Map(asked.flatMap(([member, request]) => (member.kind === kind ? [[member.instance.key, request]] : [])));
+}

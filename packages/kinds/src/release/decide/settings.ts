@@ -1,0 +1,75 @@
+/** The stages and limits of a release. They come from its own kinds, and from the kinds whose instances nest theirs. */
+
+import { progressDeadlineSecondsOf, type RolloutStage } from "../../definition/kind-definition.ts";
+import { covers, haste } from "../stored/approvals.ts";
+import { idOf, stagesOf } from "../stored/calendar.ts";
+import { isUnderWay, type Kind } from "../stored/kind.ts";
+import type { Member, Tree } from "./trees.ts";
+import { maxWaveOf } from "./wave-size.ts";
+
+export interface Settings {
+  /** The longest list. It has one stage if no kind declares any. */
+  readonly stages: readonly RolloutStage[];
+  readonly hasStages: boolean;
+  readonly maxWave: number;
+  readonly minReadySeconds: number;
+  readonly deadlineSeconds: number;
+  /** Whether `approve --now` has lifted waits and windows. */
+  readonly isHurried: boolean;
+}
+
+export function settingsOf(kinds: readonly Kind[], trees: readonly Tree[], all: readonly Kind[]): Settings {
+  const governing = new Set(kinds);
+  for (const tree of trees)
+    for (const { kind, ancestors } of tree)
+      if (kinds.includes(kind)) for (const each of ancestors) governing.add(each.kind);
+  const settings = all.filter((each) => governing.has(each)).map((each) => each.settings);
+  const isHurried = ({ latest }: Kind): boolean => all.some(({ record }) => covers(record, haste, latest));
+  const waiting = kinds.every(({ isSaved }) => isSaved) ? kinds.map((each) => each.settings) : settings;
+  return {
+    stages: settings.map(stagesOf).reduce((found, list) => (list.length >= found.length ? list : found), [{}]),
+    hasStages: settings.some(({ stages }) => stages?.length),
+    maxWave: Math.min(...settings.map(maxWaveOf)),
+    minReadySeconds: Math.max(0, ...waiting.map(({ minReadySeconds = 0 }) => minReadySeconds)),
+    deadlineSeconds: Math.max(0, ...settings.map(progressDeadlineSecondsOf)),
+    isHurried: (kinds.some(isUnderWay) ? kinds.filter(isUnderWay) : kinds).every(isHurried),
+  };
+}
+
+/** The members of one tree are in the latest stage that any kind at or above them gives. Cluster-scoped instances come last. */
+export function stageOf(members: readonly Member[], { stages }: Settings): number {
+  const namespace = members[0]?.instance.namespace ?? "";
+  if (stages.length === 1 || namespace === "") return stages.length - 1;
+  return Math.max(...members.flatMap(lineOf).map(({ kind }) => kind.calendar.stageOf(namespace)));
+}
+
+/** A member is watched as long as any kind at or above it in its tree asks. */
+export function waitSecondsOf(member: Member): number {
+  const line = lineOf(member).filter(({ tree }) => tree === member.tree);
+  return Math.max(...line.map(({ kind }) => stageIn(kind, member).waitSeconds ?? 0));
+}
+
+export interface AwaitedApproval {
+  /** The kind that declares the stage, and the stage's id. */
+  readonly by: Kind;
+  readonly stage: string;
+  /** The kind whose revision needs it. */
+  readonly of: Kind;
+}
+
+/** The approvals that a member lacks for its kind's latest revision: that of its own kind, and those of its ancestors. */
+export function approvalsAwaitedBy(member: Member): readonly AwaitedApproval[] {
+  return lineOf(member).flatMap(({ kind }) => {
+    const stage = stageIn(kind, member);
+    const lacks = stage.approval && !covers(kind.record, idOf(stage), member.kind.latest);
+    return lacks ? { by: kind, stage: idOf(stage), of: member.kind } : [];
+  });
+}
+
+function lineOf(member: Member): readonly Member[] {
+  return [member, ...member.ancestors];
+}
+
+function stageIn({ settings, calendar }: Kind, { instance }: Member): RolloutStage {
+  return stagesOf(settings)[calendar.stageOf(instance.namespace)] ?? {};
+}

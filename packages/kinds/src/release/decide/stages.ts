@@ -1,0 +1,226 @@
+/** The way of a release through its stages: who may move in each, and what it has to prove before the next begins. */
+
+import { byCodeUnit } from "@slipway/objects";
+import { idOf } from "../stored/calendar.ts";
+import { isUnderWay, type Kind, needsProof } from "../stored/kind.ts";
+import { isSkipped } from "./assignment.ts";
+import { isAffected, isSettling } from "./blame.ts";
+import { type Release, waveOf } from "./release.ts";
+import { waitSecondsOf } from "./settings.ts";
+import type { Behind, Standing } from "./standing.ts";
+import type { Step } from "./step-types.ts";
+import { hasMoved, type Member } from "./trees.ts";
+import { awaitPostponed, verifyAndBegin, verifyMoved } from "./verification-steps.ts";
+
+type Standings = readonly Standing[];
+
+export function takeStages(release: Release, all: Standings): Step {
+  for (const stage of release.settings.stages.keys()) {
+    const standings = all.filter((each) => each.stage === stage);
+    const step =
+      awaitPostponed(release, standings) ?? moveStage(release, standings, all) ?? leaveStage(release, stage, standings);
+    if (step !== undefined) return { ...step, stage };
+  }
+  const later = all.filter((each) => each.is === "behind");
+  const step = awaitOthers(release) ?? release.kinds.map((kind) => demandProof(kind, release, all)).find(Boolean);
+  return { ...(step ?? { do: "complete", later }), stage: Infinity };
+}
+
+/** Returns `undefined` if nobody in the stage can move now, nor after an approval. */
+function moveStage(release: Release, standings: Standings, all: Standings): Step | undefined {
+  const behind = standings.filter((each) => each.is === "behind");
+  const due = behind.filter(({ gates }) => gates.length === 0);
+  if (due.length === 0) return awaitGates(behind.filter(({ gates }) => gates[0]?.is === "approval"));
+  const check = checkDue(release, due);
+  if (check !== undefined) return check;
+
+  const early = release.kinds.map((kind) => awaitEarlyCanary(kind, release, all)).find(Boolean);
+  if (early !== undefined) {
+    const stalled = due.filter(({ tree }) => tree.some(({ instance }) => instance.stall)); // the release may be what they lack
+    return stalled.length === 0 ? early : verifyAndBegin(release, stalled, standings, all);
+  }
+  // Nobody watches the turn of a tree that is not ready, so one that is about to be ready is awaited as the canary.
+  // The only tree moves at once, because the release may be what it lacks.
+  const isAlone = all.length === 1 && !release.kinds.some(({ record }) => record.waves);
+  const unproved = isAlone ? [] : release.kinds.filter((kind) => lacksProof(kind, standings));
+  const settled = due.filter((each) => !each.isSettling || !wouldTry(each, unproved));
+  if (settled.length > 0) return verifyAndBegin(release, settled, standings, all);
+  return { do: "wait", for: "settling", trees: due, as: "canary" };
+}
+
+/** The changes and verifications of a tree decide on its turn, so a leader checks those that are new, edited or unknown to it. */
+function checkDue({ kinds }: Release, due: readonly Behind[]): Step | undefined {
+  const unknown = due.flatMap(({ target }) =>
+    target.lagging.filter(({ kind, instance }) => kind.isUnchecked?.(instance.key)),
+  );
+  const kind = kinds.find((each) => unknown.some((member) => member.kind === each));
+  return kind && { do: "check", kind, keys: keysOf(unknown.filter((each) => each.kind === kind)), mayReject: false };
+}
+
+/** A tree that may just have been starting when it got the revision is the canary, until another has proved that. */
+function awaitEarlyCanary(kind: Kind, release: Release, all: Standings): Step | undefined {
+  const { tried } = kind.record;
+  const [canary] = tried?.wasSettling && !isWaived(release) ? release.fleet.forest.membersOf(kind, [tried.key]) : [];
+  if (canary === undefined || !hasMoved(canary) || canary.instance.trouble?.reason === "RenderFailed") return undefined;
+  if (
+    !lacksProof(
+      kind,
+      all.filter(({ tree }) => tree !== canary.tree),
+    )
+  )
+    return undefined;
+  const own = all.filter(({ tree }) => tree === canary.tree);
+  if (own[0]?.is === "failed") return { do: "wait", for: "proof", kind, keys: [canary.instance.key] };
+  return awaitSteady(kind, release, own);
+}
+
+/** What keeps the release from going on to the next stage. One that has nobody who could prove it is passed over. */
+function leaveStage(release: Release, stage: number, standings: Standings): Step | undefined {
+  const kinds = release.kinds.filter((kind) => isUnderWay(kind) && !kind.isSaved && !hasPassed(kind, stage, release));
+  if (kinds.length === 0) return undefined;
+  const unproved = kinds.filter((kind) => !hasProof(kind, standings));
+  // A tree that waits for its window or an action holds up nobody once the stage is proved.
+  const needed = standings
+    .filter((each) => each.is === "behind")
+    .filter((each) => !comesLater(each) || wouldTry(each, unproved));
+  return (
+    awaitGates(needed) ??
+    kinds.map((kind) => awaitSteady(kind, release, standings)).find(Boolean) ??
+    watch(release, stage, standings, kinds)
+  );
+}
+
+/** The `waitSeconds` of a stage count only while it has its proofs. At their end, its trees run their verifications again. */
+function watch(release: Release, stage: number, standings: Standings, kinds: readonly Kind[]): Step | undefined {
+  const { settings, fleet } = release;
+  if (settings.isHurried || !settings.hasStages) return undefined;
+  const id = idOf(settings.stages[stage] ?? {});
+  const lost = kinds.find((kind) => kind.record.watched?.stage === id && !hasProof(kind, standings));
+  if (lost !== undefined) return { do: "wait", for: "witness", kind: lost, keys: keysOf(owedBy(lost, standings)) };
+
+  const proved = kinds.filter((kind) => hasProof(kind, standings));
+  // The wait goes on although the tree that has asked for it is gone.
+  const begun = kinds.some(({ record }) => record.watched?.stage === id) ? settings.stages[stage]?.waitSeconds : 0;
+  const seconds = standings.reduce((most, { members }) => Math.max(most, ...members.map(waitSecondsOf)), begun ?? 0);
+  if (proved.length === 0 || seconds === 0) return undefined;
+  const times = proved.map(
+    ({ record: { watched } }) => (watched?.stage === id && Date.parse(watched.since ?? "")) || fleet.nowMs,
+  );
+  const sinceMs = Math.max(...times);
+  const untilMs = Math.ceil(sinceMs / 1000 + seconds) * 1000;
+  if (untilMs > fleet.nowMs) return { do: "wait", for: "watch", kinds: proved, sinceMs, untilMs };
+  return verifyMoved(release, standings, untilMs) ?? awaitPostponed(release, standings, untilMs);
+}
+
+/** A proof that has become ready outside a watched turn has to stay so too. One that another release is restarting may come back. */
+function awaitSteady(kind: Kind, { settings, fleet }: Release, standings: Standings): Step | undefined {
+  const isFresh = ({ instance }: Member): boolean =>
+    settings.minReadySeconds > 0 && (instance.readySinceMs ?? 0) + settings.minReadySeconds * 1000 > fleet.nowMs;
+  const isRestarting = ({ is, tree, members }: Standing): boolean =>
+    is === "failed" &&
+    members.some((each) => each.kind === kind && each.instance.change?.tree?.was === "Ready" && isAffected(each)) &&
+    (fleet.taken.has(tree) || isSettling(tree, fleet.nowMs));
+  const proofs = standings.filter((each) => proves(each, kind));
+  if (proofs.some(({ tree }) => !tree.some(isFresh))) return undefined;
+  const trees = proofs.length > 0 ? proofs : standings.filter(isRestarting);
+  return trees.length > 0 ? { do: "wait", for: "settling", trees, as: "proof" } : undefined;
+}
+
+/** A release becomes stable after those that it follows, and after its skipped instances have returned to what is stable now. */
+function awaitOthers({ kinds, fleet }: Release): Step | undefined {
+  const earlier = fleet.kinds.find(
+    ({ name, record }) =>
+      !record.release.awaitsProof &&
+      kinds.some((each) => needsProof(each) && each.record.release.follows?.includes(name)),
+  );
+  if (earlier !== undefined) return { do: "wait", for: "release", kind: earlier };
+  const isReturning = ({ kind, instance, tree }: Member): boolean =>
+    instance.isActive && instance.revision === kind.latest && isSkippedBy(kinds, tree);
+  const waits = kinds.some((kind) => isUnderWay(kind) && fleet.forest.membersOf(kind).some(isReturning));
+  return waits ? { do: "wait", for: "return" } : undefined;
+}
+
+export function isSkippedBy(kinds: readonly Kind[], tree: readonly Member[]): boolean {
+  return tree.some(
+    ({ kind, instance, leftOut }) =>
+      leftOut !== undefined && kinds.includes(kind) && isSkipped(instance.key, kind.record),
+  );
+}
+
+/** A release becomes stable only if each of its kinds has a proof, or changes nobody. */
+function demandProof(kind: Kind, release: Release, all: Standings): Step | undefined {
+  if (!needsProof(kind)) return undefined;
+  const steady = awaitSteady(kind, release, all);
+  if (steady !== undefined || !lacksProof(kind, all) || isWaived(release)) return steady;
+  const coming = awaitGates(all.filter((each) => each.is === "behind").filter((each) => wouldTry(each, [kind])));
+  if (coming !== undefined) return coming;
+  const lost = findLost(kind, release, all);
+  if (lost.length > 0) return { do: "stop", why: "lost", kind, keys: lost };
+
+  const members = release.fleet.forest.membersOf(kind).filter(({ leftOut }) => leftOut !== "deleted");
+  const [owed, { tried }] = [owedBy(kind, all), kind.record];
+  if (owed.length === 0 && tried !== undefined && !keysOf(members).includes(tried.key))
+    return { do: "wait", for: "proof", kind, keys: [tried.key], areDeleted: true };
+  // A render that fails changes no child, so one tenant's bad spec does not hold up a revision that is harmless to the others.
+  const isHarmless = owed.every((each) => hasMoved(each) && each.instance.trouble?.reason === "RenderFailed");
+  if (owed.length === 0 || (isHarmless && members.some(({ instance }) => instance.isReady))) return undefined;
+  return { do: "wait", for: "proof", kind, keys: keysOf(owed) };
+}
+
+/** The last instances that were chosen to prove a revision, and were deleted, paused or held first. */
+export function findLost(kind: Kind, { turn, fleet }: Release, all: Standings): readonly string[] {
+  const { lost = [] } = kind.record;
+  if (!lacksProof(kind, all)) return lost; // a proof may not last, so it clears nobody
+  const isLost = (key: string): boolean => {
+    const [member] = fleet.forest.membersOf(kind, [key]);
+    if (member === undefined) return !kind.unaffected?.has(key);
+    return isAffected(member) && (member.leftOut !== undefined || (lost.includes(key) && !member.instance.action));
+  };
+  return [...new Set([...lost, ...(turn?.health === "down" ? [] : waveOf(kind, turn))])].filter(isLost).slice(-10);
+}
+
+export function lacksProof(kind: Kind, standings: Standings): boolean {
+  return needsProof(kind) && !hasProof(kind, standings);
+}
+
+function hasProof(kind: Kind, standings: Standings): boolean {
+  return standings.some((each) => proves(each, kind));
+}
+
+function proves(standing: Standing, kind: Kind): boolean {
+  return standing.is === "updated" && standing.proves.includes(kind);
+}
+
+/** `resume` does without a proof by excusing instances. */
+function isWaived({ kinds }: Release): boolean {
+  return kinds.some((kind) => isUnderWay(kind) && kind.record.excused?.length);
+}
+
+export function hasPassed({ record }: Kind, stage: number, { settings }: Release): boolean {
+  return record.passed?.includes(idOf(settings.stages[stage] ?? {})) === true;
+}
+
+/** The instances that could prove a revision if they were ready and free to move. */
+function owedBy(kind: Kind, standings: Standings): readonly Member[] {
+  return standings
+    .flatMap(({ members }) => members)
+    .filter(
+      (each) => each.kind === kind && isAffected(each) && each.leftOut !== "deleted" && each.leftOut !== "skipped",
+    );
+}
+
+function wouldTry({ members }: Behind, kinds: readonly Kind[]): boolean {
+  return members.some((each) => kinds.includes(each.kind) && each.leftOut === undefined && isAffected(each));
+}
+
+export function comesLater({ gates }: Behind): boolean {
+  return gates.some(({ is }) => is === "window" || is === "action" || is === "verification");
+}
+
+function awaitGates(trees: readonly Behind[]): Step | undefined {
+  return trees.length > 0 ? { do: "wait", for: "gates", trees } : undefined;
+}
+
+function keysOf(members: readonly Member[]): readonly string[] {
+  return members.map(({ instance }) => instance.key).sort(byCodeUnit);
+}

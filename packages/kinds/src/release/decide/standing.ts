@@ -1,0 +1,242 @@
+/** How a tree stands in a release. Waves, stops and proofs count only these standings. */
+
+import type { Turn } from "../../definition/release-record.ts";
+import { isUnderWay, type Kind } from "../stored/kind.ts";
+import {
+  changeOf,
+  findBreaker,
+  findRegression,
+  isAffected,
+  isExcused,
+  isFailing,
+  isSettling,
+  judgesOf,
+} from "./blame.ts";
+import type { Release } from "./release.ts";
+import { isUnproven } from "./revision-change.ts";
+import { stageOf } from "./settings.ts";
+import { type Gate, gatesOf, type Target, targetOf, targetWith } from "./target.ts";
+import { comesAfter, hasMoved, isAiling, isDown, type Member, membersWhere, type Tree, unservedIn } from "./trees.ts";
+import { regressionsOf, type Verifier } from "./verification-results.ts";
+import { isPassed, type Trial, trialAfter, trialBefore } from "./verification-rounds.ts";
+
+interface Placed {
+  readonly tree: Tree;
+  /** Those whose kinds have a revision in the release. */
+  readonly members: readonly Member[];
+  /** An index into the stages of the release. */
+  readonly stage: number;
+  /** The verifications that the release owes it: before its turn if it is behind, and afterwards if it has the release. */
+  readonly trial?: Trial | undefined;
+}
+
+/** The tree has yet to take its turn. */
+export interface Behind extends Placed {
+  readonly is: "behind";
+  readonly target: Target;
+  /** It is `broken` only if a revision of one of this release's kinds is to blame. */
+  readonly health: Turn["health"];
+  /** The kind of another release that is to blame. */
+  readonly brokenBy: Kind | undefined;
+  /** Whether it is not ready, and may just be restarting. */
+  readonly isSettling: boolean;
+  readonly gates: readonly Gate[];
+}
+
+/** The tree is taking its turn. */
+export interface Moving extends Placed {
+  readonly is: "moving";
+  /** The members that have been told to move. */
+  readonly wave: readonly Member[];
+  /** Who has yet to report, to become ready, or to see the change. */
+  readonly awaited: readonly Member[];
+  /** One of those that has stalled with the new code, so that waiting is of no use. */
+  readonly stalled?: Member | undefined;
+  /** The members that move once nobody is awaited. */
+  readonly lagging: readonly Member[];
+}
+
+/** The tree has the release, and is down or fails a verification. */
+export interface Failed extends Placed {
+  readonly is: "failed";
+  /** `edit` is a tenant's edit after the tree was ready with the release. `own` is any other cause, such as another release. */
+  readonly blame: "revision" | "edit" | "own" | "excused";
+  /** The member that has moved, and the instance that is down. */
+  readonly member: Member;
+  readonly cause: Member;
+  /** Present if the cause is ready, and this verification of it has failed. */
+  readonly verifier?: Verifier | undefined;
+}
+
+export type Standing =
+  | (Placed & { readonly is: "leftOut" })
+  | Behind
+  | Moving
+  /** The tree has the release, and is ready. Once its verifications have passed, it proves the kinds that have changed it. */
+  | (Placed & { readonly is: "updated"; readonly proves: readonly Kind[] })
+  | Failed;
+
+export function standingOf(tree: Tree, release: Release): Standing {
+  const members = membersWhere(tree, ({ kind }) => release.kinds.includes(kind));
+  const placed = { tree, members, stage: stageOf(members, release.settings) };
+  if (members.every(({ leftOut }) => leftOut !== undefined)) return { is: "leftOut", ...placed };
+  const underWay = moving(placed, release) ?? behind(placed, release);
+  if (underWay !== undefined) return underWay;
+  const trial = trialAfter(tree, members, release);
+  const moved = trial === undefined ? placed : { ...placed, trial };
+  return failed(moved, release) ?? updated(moved);
+}
+
+function moving(placed: Placed, release: Release): Moving | undefined {
+  const { tree, members } = placed;
+  const { turn } = release;
+  const wave = members.filter((each) => release.wave.has(each));
+  if (turn === undefined || wave.length === 0) return undefined;
+  // A member that has appeared just before the turn may lack even a stable revision.
+  const kinds = release.kinds.filter((kind) => turn.target.includes(kind.name) || !isUnderWay(kind));
+  const target = targetWith(kinds, tree, false);
+  if (target.lagging.length === 0 && wave.some(isEdited)) return undefined;
+  // A turn outlasts its window, but ends at an action.
+  const ends = gatesOf(tree, target, release).some(
+    ({ is }) => is === "action" || (is === "approval" && !turn.isUrgent),
+  );
+  const lagging = ends ? [] : target.lagging.filter((each) => !release.wave.has(each));
+  // In a tree that was down already, only those members have to work that did.
+  const watched = turn.health === "down" ? wave.filter(wasWorking) : wave;
+  const progress = { tree, health: turn.health, wave, watched, lagging: target.lagging };
+  const waiting = awaitMoved(progress, release) ?? awaitTree(progress, release);
+  return waiting.awaited.length + lagging.length > 0
+    ? { is: "moving", ...placed, wave, lagging, ...waiting }
+    : undefined;
+}
+
+/** How far one tree has come in its turn. */
+interface Progress extends Pick<Moving, "tree" | "wave" | "lagging"> {
+  readonly health: Turn["health"];
+  /** The members of the wave that have to become ready. */
+  readonly watched: readonly Member[];
+}
+
+type Waiting = Pick<Moving, "awaited" | "stalled">;
+
+/** First, the members of the wave have to take their revisions and become ready. */
+function awaitMoved({ health, wave, watched, lagging }: Progress, { fleet }: Release): Waiting | undefined {
+  const hasStalled = (each: Member): boolean =>
+    hasMoved(each) && each.instance.stall !== undefined && (each.tree.length === 1 || fleet.hasSeen?.(each) !== false);
+  // In a broken tree, a member may be down for the sake of another kind, whose fix has yet to come or to work.
+  const others = (member: Member, some: readonly Member[]): readonly Member[] =>
+    health === "broken" ? some.filter(({ kind }) => kind !== member.kind) : [];
+  const awaitsFix = (each: Member): boolean =>
+    hasStalled(each) && others(each, lagging).some(({ kind, instance }) => isUnproven(instance.revision, kind));
+  const mayRecover = (each: Member): boolean =>
+    others(each, wave).some((other) => each.children.some(isDown) || (comesAfter(other, each) && !hasStalled(other)));
+  const isJudged = (each: Member): boolean =>
+    watched.includes(each) && !awaitsFix(each) && !lagging.some(({ ancestors }) => ancestors.includes(each));
+  const awaited = wave.filter((each) => !hasMoved(each) || (isDown(each) && isJudged(each)));
+  return awaited.length > 0
+    ? { awaited, stalled: awaited.find((each) => hasStalled(each) && !mayRecover(each)) }
+    : undefined;
+}
+
+/** Then the rest of the tree has to see the change and be ready, but not while another kind's code has yet to follow. */
+function awaitTree({ tree, health, wave, watched, lagging }: Progress, release: Release): Waiting {
+  const isOneKind = new Set([...wave, ...lagging].map(({ kind }) => kind)).size === 1;
+  if (lagging.length > 0 && !(health === "ready" && isOneKind)) return { awaited: [] };
+  const judges = [...new Set(watched.flatMap(judgesOf))].filter(({ instance }) => instance.isActive);
+  const unseen =
+    judges.length > 1 && !release.turn?.isSettled
+      ? judges.filter((each) => release.fleet.hasSeen?.(each) === false)
+      : [];
+  const down = judges.filter(isDown);
+  // A stall that may be older than the last move gets until the deadline.
+  const isFresh = health !== "broken" && isOneKind && unseen.length === 0;
+  return {
+    awaited: [...down, ...unseen, ...findRecovering(tree, wave, release)],
+    stalled: isFresh ? down.find(({ instance }) => instance.stall !== undefined) : undefined,
+  };
+}
+
+/** A tree that another release has broken gets until the deadline to recover with this one, if what is down can feel the change. */
+function findRecovering(
+  tree: Tree,
+  wave: readonly Member[],
+  { kinds, turn, settings, fleet }: Release,
+): readonly Member[] {
+  const isTried = kinds.some(({ record }) =>
+    record.release.mends?.some(({ root }) => root === tree[0].instance.specId),
+  );
+  if (!isTried || (turn?.sinceMs ?? 0) + settings.deadlineSeconds * 1000 <= fleet.nowMs) return [];
+  const causes = tree.filter((each) => isDown(each) && !each.children.some(isDown));
+  const mayRecover = (each: Member): boolean =>
+    each.instance.stall === undefined || (!wave.includes(each) && wave.some((moved) => comesAfter(each, moved)));
+  return causes.every(mayRecover) ? causes : [];
+}
+
+function behind(placed: Placed, release: Release): Behind | undefined {
+  const { tree, members, stage } = placed;
+  const target = targetOf(tree, release);
+  if (target.lagging.length === 0) return undefined;
+  // A tree that cannot take the rest now has failed if a member is down with what it has taken.
+  if (!target.isUrgent && members.some((each) => isDown(each) && isFailing(each))) return undefined;
+  const breaker = findBreaker(tree)?.kind;
+  const isOwn = breaker !== undefined && release.members.includes(breaker);
+  // A member whose code is no longer served is watched like a ready one, if this turn replaces that code.
+  const staysDown = (each: Member): boolean =>
+    isAiling(each) || unservedIn(each).some((one) => !target.lagging.includes(one));
+  const health = isOwn ? "broken" : breaker !== undefined || tree.some(staysDown) ? "down" : "ready";
+  const trial = trialBefore(tree, target, release);
+  const gates = gatesOf(tree, target, release);
+  // As with a window, neither haste nor a stalled tree waits for a run that has had no result.
+  const mayWait = !release.settings.isHurried && tree.every(({ instance }) => instance.stall === undefined);
+  const verifier = mayWait ? trial?.verifiers.find(({ postponed }) => postponed) : undefined;
+  return {
+    is: "behind",
+    tree,
+    members,
+    stage,
+    target,
+    health,
+    brokenBy: isOwn ? undefined : breaker,
+    isSettling: health !== "ready" && isSettling(tree, release.fleet.nowMs),
+    trial,
+    gates: verifier === undefined ? gates : [...gates, { is: "verification", verifier }],
+  };
+}
+
+function failed(placed: Placed, release: Release): Failed | undefined {
+  const { tree, members } = placed;
+  const down = tree.find(isDown) ?? (tree[0].ancestors.length > 0 ? members.flatMap(judgesOf).find(isDown) : undefined);
+  const [regression] = regressionsOf(tree);
+  const hurt = down ?? regression?.member;
+  if (hurt === undefined) return undefined;
+  const blaming = (blame: Failed["blame"], member: Member): Failed => {
+    const judge = judgesOf(member).find(isDown);
+    const verifier = judge === undefined ? (findRegression(member) ?? regression) : undefined;
+    // A tree has to recover before it is verified, unless it was down already.
+    const trial = judge !== undefined && blame !== "own" ? undefined : placed.trial;
+    return { is: "failed", ...placed, trial, blame, member, verifier, cause: judge ?? verifier?.member ?? hurt };
+  };
+  if (isExcused(tree)) return blaming("excused", hurt);
+  const breaker = findBreaker(tree);
+  if (breaker !== undefined && !release.members.includes(breaker.kind)) return blaming("own", hurt);
+  const failing = members.find(isFailing);
+  if (failing !== undefined) return blaming("revision", failing);
+  const edited = members.find(
+    (each) =>
+      hasMoved(each) && isEdited(each) && isAffected(each) && (regression !== undefined || judgesOf(each).some(isDown)),
+  );
+  return edited === undefined ? blaming("own", hurt) : blaming("edit", edited);
+}
+
+function updated(placed: Placed): Standing {
+  const proves = placed.members.filter((each) => hasMoved(each) && isAffected(each)).map(({ kind }) => kind);
+  return { is: "updated", ...placed, proves: isPassed(placed.trial) ? proves : [] };
+}
+
+function isEdited(member: Member): boolean {
+  return changeOf(member)?.state === "Edited";
+}
+
+function wasWorking({ instance: { change } }: Member): boolean {
+  return change?.tree?.state === "Changed" || change?.tree?.state === "Unchanged";
+}

@@ -1,0 +1,77 @@
+/** What the scheduler can decide for a release. */
+
+import type { Turn } from "../../definition/release-record.ts";
+import type { Kind } from "../stored/kind.ts";
+import type { ArrivalWait } from "./arrival.ts";
+import type { Halt } from "./halts.ts";
+import type { Behind, Failed, Moving, Standing } from "./standing.ts";
+import type { Member } from "./trees.ts";
+import type { Verifier } from "./verification-results.ts";
+import type { Trial } from "./verification-rounds.ts";
+
+export type Step = Action & {
+  /** The index of the stage that the release has reached, or `Infinity` after the last. It is absent if the step was decided sooner. */
+  readonly stage?: number | undefined;
+};
+
+type Action =
+  /** Render these instances with the new code, and ask again. Unless it `mayReject`, the check only tells who would change. */
+  | { readonly do: "check"; readonly kind: Kind; readonly keys: readonly string[]; readonly mayReject: boolean }
+  /** `begins` has the trees of a new turn. */
+  | {
+      readonly do: "move";
+      readonly members: readonly Member[];
+      readonly turn: Turn;
+      readonly begins?: readonly Behind[];
+    }
+  /** Leave out instances that were down already, and do not report. */
+  | { readonly do: "skip"; readonly members: readonly Member[] }
+  /** With `untilMs`, ask again then even if nothing changes. */
+  | ({ readonly do: "wait"; readonly untilMs?: number | undefined } & Wait)
+  /** The stop is stored on `kind`, and halts the others. */
+  | ({ readonly do: "stop"; readonly kind: Kind } & Stop)
+  /** The revisions become stable. The trees in `later` follow when their gates open. */
+  | { readonly do: "complete"; readonly later: readonly Behind[] };
+
+type Wait =
+  | ArrivalWait
+  | Halt
+  | { readonly for: "pause"; readonly by: Kind }
+  /** The trees of the turn have to move and become ready, and then to stay so. */
+  | { readonly for: "wave"; readonly trees: readonly Moving[] }
+  | { readonly for: "minReady"; readonly sinceMs: number; readonly seconds: number }
+  /** These trees run their verifications. With `dueMs`, they are those of the next turn. */
+  | { readonly for: "verification"; readonly trials: readonly Trial[]; readonly dueMs?: number }
+  /** These trees have moved, and their verifications cannot run. */
+  | { readonly for: "postponed"; readonly trials: readonly Trial[] }
+  /** Trees of earlier turns are down. */
+  | { readonly for: "outage"; readonly trees: readonly Failed[] }
+  /** A new leader has yet to look at the trees of earlier turns. */
+  | { readonly for: "firstLook" }
+  /** Skipped instances are on their way back to the stable revision. */
+  | { readonly for: "return" }
+  /** Each of these trees is at a gate. */
+  | { readonly for: "gates"; readonly trees: readonly Behind[] }
+  /** Time will tell whether these trees need a `fix`, can be the `canary`, or are a `proof`. */
+  | { readonly for: "settling"; readonly trees: readonly Standing[]; readonly as: "fix" | "canary" | "proof" }
+  /** The `waitSeconds` of the stage, in which these kinds have a proof. */
+  | { readonly for: "watch"; readonly kinds: readonly Kind[]; readonly sinceMs: number }
+  /** The stage has lost the proof that was being watched. */
+  | { readonly for: "witness"; readonly kind: Kind; readonly keys: readonly string[] }
+  | { readonly for: "proof"; readonly kind: Kind; readonly keys: readonly string[]; readonly areDeleted?: boolean }
+  /** An earlier release of a nested kind has to become stable first. */
+  | { readonly for: "release"; readonly kind: Kind };
+
+export type Stop =
+  | { readonly why: "stalled"; readonly trees: readonly Moving[] }
+  | { readonly why: "late"; readonly trees: readonly Moving[]; readonly seconds: number }
+  | { readonly why: "outage"; readonly trees: readonly Failed[] }
+  /** The verification has failed after the member had moved. */
+  | {
+      readonly why: "verification";
+      readonly member: Member;
+      readonly verifier: Verifier;
+      readonly trees: readonly Standing[];
+    }
+  /** Those that were to prove the revision were deleted, paused or held. The stop ends with a proof. */
+  | { readonly why: "lost"; readonly keys: readonly string[] };

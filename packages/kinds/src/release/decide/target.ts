@@ -1,0 +1,131 @@
+/** Which revisions a release has for a tree, and what the tree has to wait for before it takes them. */
+
+import type { RunningAction } from "../stored/instance.ts";
+import { isPaused, isStopped, isUnderWay, type Kind } from "../stored/kind.ts";
+import { findBreaker } from "./blame.ts";
+import { findUndone } from "./halts.ts";
+import type { Release } from "./release.ts";
+import { isUnproven } from "./revision-change.ts";
+import { type AwaitedApproval, approvalsAwaitedBy } from "./settings.ts";
+import { lags, type Member, membersWhere, type Tree, unservedIn } from "./trees.ts";
+import type { Verifier } from "./verification-results.ts";
+
+export interface Target {
+  /** The kinds whose latest revisions the tree takes in one turn. */
+  readonly kinds: readonly Kind[];
+  /** The members that lack them. */
+  readonly lagging: readonly Member[];
+  /** Whether it is a fix, a return to the stable revision or a save. Those pass stages, gates and other kinds' stops. */
+  readonly isUrgent: boolean;
+}
+
+/** A tree takes all of a release. An urgent target leaves out the kinds that have to wait. */
+export function targetOf(tree: Tree, release: Release): Target {
+  const { kinds } = release;
+  const whole = targetWith(kinds, tree, false);
+  if (whole.lagging.length === 0 || findAction(tree) !== undefined) return whole;
+  const returns = kinds.some(({ record }) => record.isReturn) && isReturning(whole.lagging);
+  const urgent = needsFix(tree, release)
+    ? kinds
+    : kinds.filter((kind) => kind.isSaved || (returns && !isUnderWay(kind)));
+  if (urgent.length === 0) return whole;
+  const target = targetWith(
+    urgent.filter((kind) => mayHurry(kind, release)),
+    tree,
+    true,
+  );
+  return target.lagging.length > 0 ? target : whole;
+}
+
+export function targetWith(kinds: readonly Kind[], tree: Tree, isUrgent: boolean): Target {
+  return { kinds, lagging: membersWhere(tree, (each) => kinds.includes(each.kind) && lags(each)), isUrgent };
+}
+
+/** A tree leaves an abandoned release as a whole, so a return is urgent only if no new revision has to go with it. */
+function isReturning(lagging: readonly Member[]): boolean {
+  const returning = lagging.filter(({ kind, instance }) => kind.record.isReturn && isUnproven(instance.revision, kind));
+  const cameWith = ({ kind, instance }: Member): boolean =>
+    isUnproven(instance.revision, kind) ||
+    returning.some((each) => each.instance.change?.tree?.target?.[kind.name] === instance.revision);
+  return returning.length > 0 && !lagging.some((each) => isUnderWay(each.kind) && cameWith(each));
+}
+
+/** Any release may be the fix for a broken tree, unless the tree is only halfway through the turn of another. */
+function needsFix(tree: Tree, { fleet, members }: Release): boolean {
+  if (findBreaker(tree) === undefined) return false;
+  const other = fleet.taken.get(tree);
+  if (other === undefined || members.includes(other)) return true;
+  return !tree.some(
+    (each) => lags(each) && (each.kind === other || other.record.release.turn?.target.includes(each.kind.name)),
+  );
+}
+
+/** An urgent target waits for an undo, and for a pause of this very release. It passes a pause that the release has inherited. */
+export function mayHurry(kind: Kind, release: Release): boolean {
+  const isHeld = release.kinds.some(({ record, latest }) => record.paused === latest);
+  return (kind.isSaved || !isHeld) && findUndone(kind, release).length === 0;
+}
+
+/** What one tree waits for. */
+export type Gate =
+  | { readonly is: "approval"; readonly approvals: readonly AwaitedApproval[] }
+  | { readonly is: "window" }
+  | { readonly is: "action"; readonly action: RunningAction }
+  /** The kind of an ancestor is paused, although it has no new revision. */
+  | { readonly is: "pause"; readonly kind: Kind }
+  /** The tree has to take another release first. */
+  | { readonly is: "release"; readonly kind: Kind }
+  /** A run before its turn has had no result, and is being repeated. */
+  | { readonly is: "verification"; readonly verifier: Verifier };
+
+/** The gates that are closed, in the order of {@link Gate}. The standing adds that of a verification. */
+export function gatesOf(tree: Tree, { lagging }: Target, release: Release): readonly Gate[] {
+  const gates: Gate[] = [];
+  const approvals = release.settings.hasStages ? lagging.flatMap(approvalsAwaitedBy) : [];
+  if (approvals.length > 0) gates.push({ is: "approval", approvals });
+
+  // A stalled tree ignores its window, because the release may be what it lacks.
+  const [{ kind, instance }] = tree;
+  const isClosed = !release.settings.isHurried && kind.calendar.windowOf(instance.namespace).state !== "open";
+  if (isClosed && tree.every((each) => each.instance.stall === undefined || unservedIn(each).length > 0))
+    gates.push({ is: "window" });
+
+  const action = findAction(tree);
+  if (action !== undefined) gates.push({ is: "action", action });
+  if (release.fleet.kinds.length === 1) return gates;
+
+  const paused = lagging.flatMap(({ ancestors }) => ancestors).find((each) => isPaused(each.kind));
+  if (paused !== undefined) gates.push({ is: "pause", kind: paused.kind });
+
+  const earlier = findEarlier(tree, lagging, release);
+  if (earlier !== undefined) gates.push({ is: "release", kind: earlier });
+  return gates;
+}
+
+/** An action in a tree, or directly below it. Even a fix waits for that, because it may be a restore. */
+function findAction(tree: Tree): RunningAction | undefined {
+  for (const member of tree) {
+    const action = member.instance.action ?? member.children.find(({ instance }) => instance.action)?.instance.action;
+    if (action !== undefined) return action;
+  }
+  return undefined;
+}
+
+/** A tree takes one release at a time: first the stable revisions that it has missed, and those that this release follows. */
+function findEarlier(tree: Tree, lagging: readonly Member[], { fleet, members }: Release): Kind | undefined {
+  const moving = fleet.taken.get(tree);
+  if (moving !== undefined && !members.includes(moving)) return moving;
+  const comesFirst = ({ kind, ancestors, instance }: Member): boolean => {
+    const outer = lagging.filter((each) => ancestors.includes(each));
+    if (outer.some((each) => each.kind.record.release.follows?.includes(kind.name))) return true;
+    if (outer.length > 0)
+      return instance.revision !== kind.stable && !(isUnderWay(kind) && isUnproven(instance.revision, kind));
+    const stands = isStopped(kind) || isPaused(kind) || kind.record.release.undone !== undefined;
+    return (
+      !isUnderWay(kind) &&
+      !stands &&
+      lagging.every((each) => isUnderWay(each.kind) && each.instance.revision === each.kind.stable)
+    );
+  };
+  return tree.find((each) => !members.includes(each.kind) && lags(each) && comesFirst(each))?.kind;
+}

@@ -1,0 +1,59 @@
+/** The verifications of a tree, and the results that belong to the revisions that it runs. */
+
+import { byCodeUnit } from "@slipway/objects";
+import { answerTo, type Result, type Subject, type Verification } from "../../record/verifications.ts";
+import type { Member, Tree } from "./trees.ts";
+
+/** One verification of one instance. */
+export interface Verifier extends Verification {
+  readonly member: Member;
+  /** The same in all instances of the kind. */
+  readonly id: string;
+}
+
+export function verifierOf(member: Member, name: string): Verifier {
+  const stored = member.instance.verifications?.find((each) => each.name === name);
+  return { ...stored, name, member, id: `${member.kind.name} ${name}` };
+}
+
+/** Those that the member's revision has. An instance that is paused or being deleted runs none. */
+export function offeredBy({ instance: { isActive, verifications = [] } }: Member): readonly string[] {
+  return verifications.flatMap(({ name, form }) => (isActive && form !== undefined ? name : []));
+}
+
+const none: readonly Verifier[] = [];
+
+export function verifiersOf(tree: Tree): readonly Verifier[] {
+  if (tree.every(({ instance }) => instance.verifications === undefined)) return none;
+  return tree.flatMap((member) => offeredBy(member).map((name) => verifierOf(member, name)));
+}
+
+export function subjectOf(tree: Tree): Subject {
+  const revisions = [...new Set(tree.flatMap(({ instance }) => instance.revision || []))].sort(byCodeUnit).join();
+  return { revisions, spec: tree[0].instance.specId ?? "" };
+}
+
+/** The result after the tree's last move. */
+export function resultOf(verifier: Verifier): Result | undefined {
+  return answerTo({ when: "after", subject: subjectOf(verifier.member.tree), sinceMs: 0 }, verifier);
+}
+
+export function isPass(result: Result | undefined): boolean {
+  return result !== undefined && result.failure === undefined;
+}
+
+/** Whether it has failed after some move, and is not known to have failed before that. */
+export function hasRegressed({ before, after }: Verification): boolean {
+  return after?.failure !== undefined && before?.failure === undefined;
+}
+
+/** Those that have regressed with the revisions that the tree runs now. */
+export function regressionsOf(tree: Tree): readonly Verifier[] {
+  const all = verifiersOf(tree);
+  return all.length === 0 ? none : all.filter((each) => hasRegressed(each) && resultOf(each) !== undefined);
+}
+
+/** Whether it has run just before the member took its present revision. */
+export function ranBefore({ before }: Verifier, { instance }: Member): boolean {
+  return before?.target?.includes(instance.revision) === true;
+}

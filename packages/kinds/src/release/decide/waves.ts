@@ -1,0 +1,159 @@
+/** Which of the trees that are due take the next turn, and which of their members move in its next wave. */
+
+import { byCodeUnit } from "@slipway/objects";
+import type { Turn } from "../../definition/release-record.ts";
+import type { Kind } from "../stored/kind.ts";
+import { isAffected } from "./blame.ts";
+import { idleIn, triableIn } from "./changes.ts";
+import type { Release } from "./release.ts";
+import type { Behind, Moving, Standing } from "./standing.ts";
+import type { Step } from "./step-types.ts";
+import { comesAfter, hasMoved, type Member } from "./trees.ts";
+import { verifiersOf } from "./verification-results.ts";
+import { maxWaveOf, nextWaveSize } from "./wave-size.ts";
+
+const healths = ["broken", "ready", "down"] as const;
+
+/**
+ * Broken trees go first, and those that are down for a reason of their own go last. So that a small turn proves much, trees whose
+ * changed workloads run pods come before the others, then those in which more kinds change, nested instances before lone ones, and
+ * verified trees before those with only their readiness. The root's key decides the rest.
+ */
+export function inOrder(due: readonly Behind[]): readonly Behind[] {
+  const weightOf = ({ tree, target }: Behind): number =>
+    2 * kindsAmong(target.lagging.filter(isAffected)).length + Number(tree.length + tree[0].ancestors.length > 1);
+  return due
+    .map((each) => ({
+      each,
+      health: healths.indexOf(each.health),
+      isIdle: Number(idleIn(each).length > 0),
+      weight: 2 * weightOf(each) + Number(each.trial !== undefined || verifiersOf(each.tree).length > 0),
+      key: each.tree[0].instance.key,
+    }))
+    .sort((a, b) => a.health - b.health || a.isIdle - b.isIdle || b.weight - a.weight || byCodeUnit(a.key, b.key))
+    .map(({ each }) => each);
+}
+
+/** A cluster-scoped parent follows the trees that it nests. */
+export function innermost(due: readonly Behind[]): readonly Behind[] {
+  const parents = new Set(due.flatMap(({ tree }) => tree[0].ancestors.map((each) => each.tree)));
+  return due.filter(({ tree }) => !parents.has(tree));
+}
+
+/**
+ * A turn has twice as many trees as have passed the last one, and no kind is tried in more trees than have proved it, plus one.
+ * A change that no tree has tried is in one of its trees at most, unless none can try it.
+ *
+ * @param due is not empty
+ * @param peers the standings in their stage, or all standings if their targets are urgent
+ */
+export function beginTurn(
+  release: Release,
+  due: readonly Behind[],
+  peers: readonly Standing[],
+  tried: ReadonlySet<string>,
+): Step & { readonly begins: readonly Behind[] } {
+  const ordered = inOrder(innermost(due));
+  const { health, target } = ordered[0] as Behind; // some tree is innermost
+  const namesOf = (kinds: readonly Kind[]): readonly string[] => kinds.map(({ name }) => name);
+
+  const passedLastTurn = ({ is, members }: Standing): boolean =>
+    members.some((each) => release.wave.has(each)) &&
+    (is === "updated" || (health === "down" && release.turn?.health === "down"));
+  const size = nextWaveSize(peers.filter(passedLastTurn).length, release.settings.maxWave);
+  const room = new Map(
+    release.kinds.map((kind) => [
+      kind,
+      1 + peers.filter((each) => each.is === "updated" && each.proves.includes(kind)).length,
+    ]),
+  );
+  const begins: Behind[] = [];
+  const trying = new Set<string>();
+  for (const each of ordered) {
+    if (begins.length === size || each.health !== health) break;
+    const risked = kindsAmong(each.target.lagging.filter((member) => isAtRisk(member, health)));
+    if (`${namesOf(each.target.kinds)}` !== `${namesOf(target.kinds)}` || risked.some((kind) => room.get(kind) === 0))
+      continue;
+    const untried = health === "down" ? [] : triableIn(each).filter((change) => !tried.has(change));
+    if ([...untried, ...idleIn(each).map(({ change }) => change)].some((change) => trying.has(change))) continue;
+    for (const change of untried) trying.add(change);
+    for (const kind of risked) room.set(kind, (room.get(kind) ?? 1) - 1);
+    begins.push(each);
+  }
+  const number = (release.turn?.number ?? 0) + 1;
+  const turn = { number, health, isUrgent: target.isUrgent || undefined, target: namesOf(target.kinds), moved: [] };
+  return {
+    ...move(
+      release,
+      turn,
+      begins.map((each) => each.target.lagging),
+    ),
+    begins,
+  };
+}
+
+export function continueTurn(release: Release, turn: Turn, moving: readonly Moving[]): Step {
+  return move(
+    release,
+    turn,
+    moving.map(({ lagging }) => lagging),
+  );
+}
+
+/** @param lagging for each tree of the turn, the members that have yet to move */
+function move({ kinds, fleet }: Release, turn: Turn, lagging: readonly (readonly Member[])[]): Step & { do: "move" } {
+  const next = lagging.map(findNext);
+  const members = kinds.flatMap((kind) =>
+    next
+      .flatMap((some) =>
+        widen(
+          some.filter((each) => each.kind === kind),
+          turn,
+        ).map((member, place) => ({ member, place })),
+      )
+      .sort((a, b) => a.place - b.place) // each tree gets a member into the wave before any gets a second
+      .slice(0, maxWaveOf(kind.settings))
+      .map(({ member }) => member),
+  );
+  return {
+    do: "move",
+    members,
+    turn: { ...turn, moved: kindsAmong(members).map(({ name }) => name), sinceMs: fleet.nowMs, isSettled: undefined },
+  };
+}
+
+/** Inner instances move first, and siblings by their dependencies. Those are recorded by kind, so they can form a cycle. */
+function findNext(lagging: readonly Member[]): readonly Member[] {
+  const outer = new Set(lagging.flatMap(({ ancestors }) => ancestors));
+  const inner = lagging.filter((each) => !outer.has(each));
+  const free = inner.filter((each) => !inner.some((other) => other.kind !== each.kind && comesAfter(each, other)));
+  return free.length > 0 ? free : inner;
+}
+
+/** Within one tree too, the instances of a kind move one, two, four. */
+function widen(next: readonly Member[], { health }: Turn): readonly Member[] {
+  const [first] = next;
+  if (first === undefined || next.length === 1) return next;
+  const atRisk = next.filter((each) => isAtRisk(each, health));
+  const passed = first.tree.filter(
+    (each) =>
+      each.kind === first.kind &&
+      hasMoved(each) &&
+      (atRisk.length === 0 || (each.instance.isReady && isAffected(each))),
+  );
+  // The member that has broken the tree shows best whether the fix works.
+  const rankOf = (each: Member): number =>
+    !atRisk.includes(each) ? 2 : Number(each.instance.revision === each.kind.stable);
+  return next
+    .toSorted((a, b) => rankOf(a) - rankOf(b) || byCodeUnit(a.instance.key, b.instance.key))
+    .slice(0, passed.length + 1);
+}
+
+/** Whether the revision changes a member that works, or has to work again. */
+function isAtRisk(member: Member, health: Turn["health"]): boolean {
+  return (health !== "down" || member.instance.isReady || member.instance.hasLostRight === true) && isAffected(member);
+}
+
+function kindsAmong(members: readonly Member[]): readonly Kind[] {
+  return members.map(({ kind }) => kind).filter((kind, index, all) => all.indexOf(kind) === index);
+}

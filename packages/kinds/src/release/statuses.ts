@@ -1,0 +1,63 @@
+/** What the definitions of some linked kinds store after a step, and in which order. */
+
+import { type RolloutStatus, statusOf } from "../definition/definition-status.ts";
+import type { ReconcileOutcome } from "../definition/outcome.ts";
+import { nextRecord } from "./decide/next-state.ts";
+import type { Scheduled } from "./decide/schedule.ts";
+import type { Kind } from "./stored/kind.ts";
+import { reportOf } from "./view/report.ts";
+
+export interface KindWrite {
+  readonly kind: Kind;
+  readonly scheduled: Scheduled;
+  readonly status: RolloutStatus;
+  readonly outcome: ReconcileOutcome;
+  /** Whether the latest revision is, or now becomes, the stable one. */
+  readonly isStable: boolean;
+  /** When to ask again even if nothing changes. */
+  readonly delayMs: number | undefined;
+}
+
+/** How often the scheduler looks at trees that are settling, and at gates. In milliseconds. */
+const lookMs = { settling: 2_000, gate: 60_000 } as const;
+
+/** A refused definition gets no write. Any prefix of the result is safe for a new leader. */
+export function statusesOf(all: readonly Scheduled[]): readonly KindWrite[] {
+  const writes = all.flatMap((scheduled) =>
+    scheduled.release.members
+      .filter(({ refusal }) => refusal !== "other")
+      .map((kind): KindWrite => {
+        const { release, step } = scheduled;
+        const record = nextRecord(kind, scheduled);
+        const { outcome, ...report } = reportOf(kind, record, scheduled, all);
+        const { gate } = report;
+        const untilMs = (step.do === "wait" && step.untilMs) || Date.parse(gate?.until ?? "") || Infinity;
+        const mostMs = gate === undefined ? Infinity : gate.reason === "Settling" ? lookMs.settling : lookMs.gate;
+        const delayMs = Math.min(untilMs - release.fleet.nowMs, mostMs);
+        const isStable = !kind.isWithdrawn && (step.do === "complete" || !release.kinds.includes(kind));
+        return {
+          kind,
+          scheduled,
+          status: { ...record, ...report },
+          outcome,
+          isStable,
+          delayMs: delayMs < Infinity ? delayMs : undefined,
+        };
+      }),
+  );
+  return writes.sort((a, b) => placeOf(a) - placeOf(b));
+}
+
+/**
+ * A stop and the loss of approvals come first, because the other writes rest on them. A new or withdrawn revision comes last, so that
+ * a command which has seen it reported also sees what it means for the other kinds.
+ */
+function placeOf({ kind, status, scheduled: { step } }: KindWrite): number {
+  const stored = statusOf(kind.definition).rollout;
+  const losesApprovals = (status.approved?.length ?? 0) < (stored?.approved?.length ?? 0);
+  if (kind.isWithdrawn) return 5;
+  if (stored?.revision !== kind.latest) return 4;
+  if (stored.release?.mends !== undefined && status.stopped === undefined) return 3; // its mends are why the others lose theirs
+  if (losesApprovals || (status.stopped !== undefined && stored.stopped === undefined)) return 0;
+  return step.do === "move" && step.turn.moved.includes(kind.name) ? 1 : 2; // a wave moves while the others are written
+}

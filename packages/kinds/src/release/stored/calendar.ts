@@ -1,0 +1,64 @@
+/** The stage and the maintenance window of each namespace. */
+
+import { formatTime, type KubernetesObject, parseLabelSelector } from "@slipway/objects";
+import type { RolloutSettings, RolloutStage } from "../../definition/kind-definition.ts";
+import { type WindowState, windowAnnotation, windowAt } from "./maintenance-window.ts";
+
+export type FindNamespace = (name: string) => Pick<KubernetesObject["metadata"], "labels" | "annotations"> | undefined;
+
+/** The namespace `""` stands for cluster-scoped instances, which come last and have no window. */
+export interface Calendar {
+  /** An index into {@link stagesOf}. */
+  stageOf(namespace: string): number;
+  windowOf(namespace: string): WindowState;
+}
+
+/** The declared stages, and one for the other namespaces unless the last stage takes them. */
+export function stagesOf({ stages = [] }: RolloutSettings): readonly RolloutStage[] {
+  return stages.length > 0 && stages.at(-1)?.namespaceSelector === undefined ? stages : [...stages, {}];
+}
+
+/** A status names a stage by its selector, so that an approval does not pass to another stage when the list is edited. */
+export function idOf({ namespaceSelector = "*" }: RolloutStage): string {
+  return namespaceSelector;
+}
+
+export function titleOf({ namespaceSelector = "all other namespaces" }: RolloutStage, index: number): string {
+  return `stage ${index + 1} (${namespaceSelector})`;
+}
+
+export function calendarOf(settings: RolloutSettings, find: FindNamespace, nowMs: number): Calendar {
+  const selectors = stagesOf(settings)
+    .slice(0, -1)
+    .map(({ namespaceSelector = "" }) => parseLabelSelector(namespaceSelector));
+  const stateOf = remembering((text) => windowAt(text, nowMs));
+  return {
+    stageOf: remembering((name) => {
+      const namespace = find(name);
+      const index = namespace ? selectors.findIndex((each) => each.matches(namespace.labels ?? {})) : -1;
+      return index < 0 ? selectors.length : index;
+    }),
+    windowOf: remembering((name): WindowState => {
+      const text = find(name)?.annotations?.[windowAnnotation];
+      return text === undefined ? { state: "open" } : stateOf(text);
+    }),
+  };
+}
+
+/** Returns `undefined` if the window is open. */
+export function describeWindow(namespace: string, calendar: Calendar): string | undefined {
+  const window = calendar.windowOf(namespace);
+  if (window.state === "open") return undefined;
+  const fact =
+    window.state === "closed" ? `which opens at ${formatTime(new Date(window.opensMs))}` : `whose ${window.problem}`;
+  return `the maintenance window of Namespace ${namespace}, ${fact}`;
+}
+
+function remembering<Value>(compute: (key: string) => Value): (key: string) => Value {
+  const known = new Map<string, Value>();
+  return (key) => {
+    const value = known.get(key) ?? compute(key);
+    known.set(key, value);
+    return value;
+  };
+}

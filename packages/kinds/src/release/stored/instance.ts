@@ -1,0 +1,169 @@
+import {
+  conditionOf,
+  type JsonObject,
+  type KubernetesObject,
+  objectsAt,
+  parseApiVersion,
+  textAt,
+  textsAt,
+} from "@slipway/objects";
+import { isVerification, storedFindingsOf } from "@slipway/objects/facts";
+import { formatKey, instanceLabel } from "../../definition/names.ts";
+import { runningActionOf } from "../../record/action-record.ts";
+import { declaredHooksOf } from "../../record/declared-hooks.ts";
+import { regressionOf } from "../../record/failing-conditions.ts";
+import { restoredRecordOf } from "../../record/instance-record.ts";
+import { type RevisionChange, revisionChangeOf } from "../../record/revision-change.ts";
+import { type Verification, verificationsOf } from "../../record/verifications.ts";
+
+/** On an instance: the controller leaves it and its children alone. */
+export const pausedAnnotation = "slipway/paused";
+
+export function isPaused({ metadata }: KubernetesObject): boolean {
+  const value = metadata.annotations?.[pausedAnnotation];
+  return value !== undefined && value !== "false";
+}
+
+/** All that a rollout needs to know about an instance. */
+export interface RolloutInstance {
+  /** `namespace/name` */
+  readonly key: string;
+  readonly namespace: string;
+  /** The revision that the instance runs; `""` before its first pass. */
+  readonly revision: string;
+  /** `false` while the instance is paused or being deleted, because it then runs no code. */
+  readonly isActive: boolean;
+  readonly isDeleted?: boolean | undefined;
+  /** Differs after an edit, and for a namesake. */
+  readonly specId?: string | undefined;
+  /** For each custom child that waits for one of another kind, the two kinds: `acme.example/Front acme.example/Store`. */
+  readonly dependencies?: readonly string[] | undefined;
+  readonly isReady: boolean;
+  /** The message of a ready instance, if it says more than that, such as that a claim has yet to grow. */
+  readonly notes?: string | undefined;
+  /** When it last became ready, in milliseconds since 1970. */
+  readonly readySinceMs?: number | undefined;
+  /** Since when it has not been ready. A new spec or revision begins this time anew, until the instance stalls. */
+  readonly downSinceMs?: number | undefined;
+  /** What its last change of revision has done to it, if that is known. */
+  readonly change?: RevisionChange | undefined;
+  /** `reason: message`, if the instance is stalled. */
+  readonly stall?: string | undefined;
+  /** Why the instance is not ready, once the controller has said so about its present spec. */
+  readonly trouble?: { readonly reason: string; readonly message: string; readonly isStalled: boolean } | undefined;
+  /** Whether it is down only because the definition or the roles of its kind no longer serve its code. */
+  readonly hasLostRight?: boolean | undefined;
+  /** Since when `Ready` has been false without a break. */
+  readonly unreadySinceMs?: number | undefined;
+  /** The id of the instance that nests it, or has done so. */
+  readonly parentId?: string | undefined;
+  /** Whether it has such an id, and has come from a backup, so that a missing parent may be on its way. */
+  readonly isRestoredChild?: boolean | undefined;
+  /** Whether its tree is held or skipped, if the reader has looked at that. */
+  readonly isHeld?: boolean | undefined;
+  /** While it runs one, the instance joins no wave. */
+  readonly action?: RunningAction | undefined;
+  /** @default none */
+  readonly verifications?: readonly Verification[] | undefined;
+  /** For a plan: those that are no verifications, such as `Job/smoke`. @default none */
+  readonly postUpgradeHooks?: readonly string[] | undefined;
+}
+
+export type RunningAction = {
+  readonly name: string;
+  /** Of the instance that runs it. */
+  readonly kind: string;
+  readonly key: string;
+};
+
+/** For a rollout, a ready instance is down if the revision has made a condition of a child fail. */
+export function rolloutInstanceOf(instance: KubernetesObject): RolloutInstance {
+  const reported = asReported(instance);
+  const regression = reported.isReady ? regressionOf(instance) : undefined;
+  if (regression === undefined) return reported;
+  const { message, sinceMs: downSinceMs, isOverdue: isStalled } = regression;
+  const trouble = { reason: "ConditionFailing", message, isStalled };
+  const stall = isStalled ? `${trouble.reason}: ${message}` : undefined;
+  return { ...reported, isReady: false, readySinceMs: undefined, downSinceMs, stall, trouble };
+}
+
+function asReported(instance: KubernetesObject): RolloutInstance {
+  const { metadata } = instance;
+  const stall = trueCondition(instance, "Stalled");
+  const cause = stall ?? trueCondition(instance, "Reconciling");
+  const [ready, change, parentId] = [
+    conditionOf(instance, "Ready"),
+    revisionChangeOf(instance),
+    metadata.labels?.[instanceLabel],
+  ];
+  const [run, verifications] = [runningActionOf(instance), verificationsOf(instance)];
+  const message = textAt(trueCondition(instance, "Ready"), "message");
+  return {
+    key: formatKey(metadata),
+    namespace: metadata.namespace ?? "",
+    revision: textAt(instance, "status", "revision"),
+    isActive: metadata.deletionTimestamp === undefined && !isPaused(instance),
+    isDeleted: metadata.deletionTimestamp !== undefined,
+    specId: `${metadata.uid}/${metadata.generation}`,
+    dependencies: dependenciesOf(instance),
+    isReady: trueCondition(instance, "Ready") !== undefined,
+    notes: message.includes(". ") ? message : undefined,
+    readySinceMs: Date.parse(textAt(trueCondition(instance, "Ready"), "lastTransitionTime")) || undefined,
+    downSinceMs: downSinceOf(instance),
+    unreadySinceMs: ready?.status === "False" ? Date.parse(textAt(ready, "lastTransitionTime")) : undefined,
+    change,
+    action: run && { name: run.action, kind: instance.kind, key: formatKey(metadata) },
+    verifications: verifications.length > 0 ? verifications : undefined,
+    postUpgradeHooks: postUpgradeHooksOf(instance),
+    parentId,
+    isRestoredChild:
+      parentId !== undefined && (change ? change.tree?.isRestored === true : restoredRecordOf(instance) !== undefined),
+    hasLostRight: (ready?.status === "False" && hasLostRight(instance)) || undefined,
+    stall: stall && `${stall.reason}: ${stall.message}`,
+    trouble: cause && {
+      reason: textAt(cause, "reason"),
+      message: textAt(cause, "message"),
+      isStalled: cause === stall,
+    },
+  };
+}
+
+function postUpgradeHooksOf(instance: KubernetesObject): readonly string[] | undefined {
+  const hooks = declaredHooksOf(instance).filter(
+    ({ events, actions }) => events.includes("post-upgrade") && !actions.some(isVerification),
+  );
+  return hooks.length === 0 ? undefined : hooks.map(({ kind, name }) => `${kind}/${name}`);
+}
+
+export function hasLostRight(instance: KubernetesObject): boolean {
+  return storedFindingsOf(instance).some(({ reason }) => reason === "RightLost");
+}
+
+function dependenciesOf(instance: KubernetesObject): readonly string[] | undefined {
+  const waiting = objectsAt(instance, "status", "children").filter(({ after }) => after !== undefined);
+  if (waiting.length === 0) return undefined;
+  return waiting.flatMap((child) =>
+    textsAt(child, "after").map(
+      (other) => `${parseApiVersion(textAt(child, "apiVersion")).group}/${child.kind} ${other}`,
+    ),
+  );
+}
+
+function downSinceOf(instance: KubernetesObject): number | undefined {
+  const ready = conditionOf(instance, "Ready");
+  if (ready === undefined) return Date.parse(instance.metadata.creationTimestamp ?? "") || undefined;
+  if (ready.status !== "False") return undefined;
+  return Date.parse(textAt(trueCondition(instance, "Reconciling") ?? ready, "lastTransitionTime")) || undefined;
+}
+
+/** Whether the instance has had a pass, but none since its spec last changed. */
+export function hasUnseenEdit({ revision, isActive, isReady, trouble }: RolloutInstance): boolean {
+  return revision !== "" && isActive && !isReady && trouble === undefined;
+}
+
+/** A condition counts only if it is about the instance's present spec. */
+function trueCondition(instance: KubernetesObject, type: string): JsonObject | undefined {
+  const condition = conditionOf(instance, type);
+  const isTrue = condition?.status === "True" && condition.observedGeneration === instance.metadata.generation;
+  return isTrue ? condition : undefined;
+}

@@ -1,0 +1,138 @@
+/** One of some kinds that are linked by nesting, as the scheduler sees it. Lists of them have each kind after those that it nests. */
+
+import {
+  isLatestWithdrawn,
+  type RevisionRecord,
+  savedAnnotation,
+  statusOf,
+} from "../../definition/definition-status.ts";
+import type { KindDefinition, RolloutSettings } from "../../definition/kind-definition.ts";
+import { findStageProblems } from "../../definition/stage-problems.ts";
+import { historyOf, isUnproven, type RevisionHistory } from "../decide/revision-change.ts";
+import { type Calendar, calendarOf, type FindNamespace } from "./calendar.ts";
+import { readRecord } from "./compat/read-record.ts";
+import type { RolloutInstance } from "./instance.ts";
+import { nameOf, nestedKinds } from "./links.ts";
+import { withoutProgress } from "./rollout-status.ts";
+
+/** What the caller knows about a kind. */
+export interface KindFacts {
+  /** Its `status.revision` is the latest accepted one. */
+  readonly definition: KindDefinition;
+  readonly instances: readonly RolloutInstance[];
+  /** @default the last completed revision */
+  readonly stable?: string | undefined;
+  /**
+   * Why the definition's code is not accepted. If it comes `early`, or removes a `field` that instances still set, the rollout of the
+   * accepted revision goes on. Any `other` reason halts that.
+   */
+  readonly refusal?: "early" | "field" | "other" | undefined;
+  /** Whether the revision has come within the last five seconds. */
+  readonly isRecent?: boolean | undefined;
+  /** The answer to the step `check`. */
+  readonly check?: { readonly rejection: string | undefined } | undefined;
+  /** The instances whose children the revision is known to leave as they are. @default none */
+  readonly unaffected?: ReadonlySet<string> | undefined;
+  /** By instance, as far as a check has told. @default none are known */
+  readonly effects?: ReadonlyMap<string, Effects | undefined> | undefined;
+  /** Whether a check could tell what the revision changes in an instance, and none has. @default it could not */
+  readonly isUnchecked?: ((key: string) => boolean) | undefined;
+}
+
+/** What the latest revision does to one instance. A change is a hash of a construct's id and a field's path. */
+export interface Effects {
+  readonly changes: readonly string[];
+  /** The changes to the templates of workloads that run no pod. */
+  readonly idle: readonly { readonly change: string; readonly workload: string }[];
+  readonly changesStatus: boolean;
+  /** Those that it will have, if the render was complete. */
+  readonly verifications?: readonly { readonly name: string; readonly isChanged: boolean }[] | undefined;
+}
+
+export interface Kind extends Omit<KindFacts, "stable">, RevisionHistory {
+  /** Of the definition. */
+  readonly name: string;
+  readonly latest: string;
+  readonly isWithdrawn: boolean;
+  /** Whether `slipway dev` has published the revision on a save, so that it waits for nothing but its waves. */
+  readonly isSaved: boolean;
+  readonly hasValidStages: boolean;
+  readonly settings: RolloutSettings;
+  readonly calendar: Calendar;
+  /** The names of the kinds that it nests, at any depth. */
+  readonly nested: readonly string[];
+  readonly record: RevisionRecord;
+}
+
+export function kindsOf(all: readonly KindFacts[], find: FindNamespace = () => undefined, nowMs = 0): readonly Kind[] {
+  const definitions = all.map(({ definition }) => definition);
+  return all.map((facts) => {
+    const { definition } = facts;
+    const { rollout = {}, scope } = definition.spec;
+    const nested = nestedKinds(definition, definitions);
+    const record = withCheck(readRecord(definition, definitions), facts, nested);
+    const history = historyOf(definition);
+    const hasValidStages = findStageProblems(rollout, scope).length === 0;
+    const settings = hasValidStages ? rollout : { ...rollout, stages: undefined };
+    return {
+      ...facts,
+      ...history,
+      stable: facts.stable ?? history.stable,
+      interrupted: record.interrupted,
+      name: nameOf(definition),
+      latest: record.revision,
+      isWithdrawn: isLatestWithdrawn(definition),
+      isSaved: definition.metadata.annotations?.[savedAnnotation] === record.revision,
+      hasValidStages,
+      settings,
+      calendar: calendarOf(settings, find, nowMs),
+      nested: nested.map(nameOf),
+      record,
+    };
+  });
+}
+
+/** A rejection lasts only while the nested kinds keep their revisions, because the failure may have been in those. */
+function withCheck(record: RevisionRecord, { check }: KindFacts, nested: readonly KindDefinition[]): RevisionRecord {
+  const { rejectedWith: before, ...release } = record.release;
+  const rejectedWith = nested.flatMap((each) => (isLatestWithdrawn(each) ? [] : (statusOf(each).revision ?? [])));
+  const wasRejected = record.stopped?.reason === "RevisionRejected";
+  const stands = wasRejected && (before ?? rejectedWith).join() === rejectedWith.join();
+  if (stands) return { ...record, release: { ...release, rejectedWith } };
+  const open = { ...(wasRejected ? withoutProgress(record) : record), release };
+  if (check === undefined) return open;
+  if (check.rejection === undefined) return { ...open, isChecked: true };
+  const stopped = { reason: "RevisionRejected", message: check.rejection } as const;
+  return { ...open, stopped, release: { ...release, rejectedWith } };
+}
+
+/** Whether the latest revision has yet to become the stable one, and still may. */
+export function isUnderWay({ stable, latest, isWithdrawn }: Kind): boolean {
+  return stable !== latest && !isWithdrawn;
+}
+
+export function isArriving({ record, isWithdrawn }: Kind): boolean {
+  return record.release.isArriving === true && !isWithdrawn;
+}
+
+/** A stop for lack of proof does not count, because each step decides that anew. */
+export function isStopped({ record: { stopped } }: Kind): boolean {
+  return stopped !== undefined && !stopped.lacksProof;
+}
+
+export function isPaused({ record, isWithdrawn }: Kind): boolean {
+  return record.paused !== undefined && !isWithdrawn;
+}
+
+export function needsProof(kind: Kind): boolean {
+  return !kind.isSaved && isUnproven(kind.latest, kind);
+}
+
+export function canShareTree(a: Kind, b: Kind, all: readonly Kind[]): boolean {
+  return all.some((root) => [a, b].every((each) => each === root || root.nested.includes(each.name)));
+}
+
+/** A record leaves out its empty lists. */
+export function unlessEmpty<Item>(items: readonly Item[] | undefined): readonly Item[] | undefined {
+  return items?.length ? items : undefined;
+}

@@ -1,0 +1,60 @@
+/** Which kinds are linked by nesting. */
+
+import { statusOf } from "../../definition/definition-status.ts";
+import type { KindDefinition } from "../../definition/kind-definition.ts";
+
+export function nameOf({ metadata }: KindDefinition): string {
+  return metadata.name ?? "";
+}
+
+/** Whether the instances of `outer` may have those of `inner` as children. */
+export function nests(outer: KindDefinition, inner: KindDefinition): boolean {
+  return childResourcesOf(outer).includes(nameOf(inner));
+}
+
+/** A kind that a sync has dropped from `creates` stays among them while its instances are still nested. */
+export function childResourcesOf(definition: KindDefinition): readonly string[] {
+  const { creates } = definition.spec;
+  const dropped = statusOf(definition).rollout?.release?.nests?.filter((name) => !creates.includes(name));
+  return dropped?.length ? [...creates, ...dropped] : creates;
+}
+
+/** The kinds that a kind nests, at any depth. */
+export function nestedKinds(outer: KindDefinition, all: readonly KindDefinition[]): readonly KindDefinition[] {
+  return reachable(outer, (from) => all.filter((each) => nests(from, each))).slice(1);
+}
+
+/** Parts the kinds into those that are linked, in either direction and at any distance. Each kind comes after those that it nests. */
+export function linkKinds(all: readonly KindDefinition[]): readonly (readonly KindDefinition[])[] {
+  return connect(all, nests).map((linked) => {
+    const depths = new Map(linked.map((each) => [each, nestedKinds(each, linked).length]));
+    return linked.toSorted((a, b) => (depths.get(a) ?? 0) - (depths.get(b) ?? 0) || (nameOf(a) < nameOf(b) ? -1 : 1));
+  });
+}
+
+/** The kinds that are linked with `kind`, which is among them in place of its namesake in `all`. */
+export function linkedWith(kind: KindDefinition, all: readonly KindDefinition[]): readonly KindDefinition[] {
+  const others = all.filter((each) => nameOf(each) !== nameOf(kind));
+  return linkKinds([kind, ...others]).find((linked) => linked.includes(kind)) ?? [kind];
+}
+
+/** Parts the items into those that `joins` connects, whichever way round. They keep their order. */
+export function connect<Item extends object>(
+  items: readonly Item[],
+  joins: (a: Item, b: Item) => boolean,
+): readonly (readonly Item[])[] {
+  const parts: (readonly Item[])[] = [];
+  for (let left = items; left[0] !== undefined; ) {
+    const found = new Set(reachable(left[0], (from) => left.filter((each) => joins(from, each) || joins(each, from))));
+    parts.push(left.filter((each) => found.has(each)));
+    left = left.filter((each) => !found.has(each));
+  }
+  return parts;
+}
+
+/** Begins with `start`. */
+export function reachable<Item>(start: Item, next: (from: Item) => readonly Item[]): readonly Item[] {
+  const found = new Set([start]);
+  for (const from of found) for (const each of next(from)) found.add(each);
+  return [...found];
+}

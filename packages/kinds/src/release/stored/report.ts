@@ -1,0 +1,38 @@
+/** Reads back the description that the controller has stored in a definition, for those who do not see its instances. */
+
+import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
+import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
+import type { Reason } from "../../definition/outcome.ts";
+
+export interface DefinitionState {
+  /** `unseen`: the controller has not reported on the latest change. */
+  readonly state: "unseen" | "reconciling" | "ready" | "stalled";
+  /** `""` before the first report, and `NotFound` for a definition that is gone. */
+  readonly reason: Reason | "NotFound" | "";
+  readonly message: string;
+}
+
+export function stateOf(definition: KubernetesObject): DefinitionState {
+  const { revision = "", instances, rollout } = statusOf(definition);
+  const ready = conditionOf(definition, "Ready");
+  const reason = textAt(ready, "reason") as Reason | ""; // only the controller writes it
+  const message = textAt(ready, "message");
+  // `resume` leaves the generation alone, so an obsolete stall shows only in that its cause is gone.
+  const isResumed =
+    reason === "Withdrawn"
+      ? !withdrawnOf(definition).includes(revision)
+      : (reason === "RolloutStopped" || reason === "RevisionRejected") &&
+        (rollout?.stopped ?? rollout?.waitsFor) === undefined;
+  const isOutdated = rollout?.gate?.isOutdated === true && (reason === "Ready" || reason === "RollingOut");
+  if (isResumed || isOutdated || ready?.observedGeneration !== definition.metadata.generation) {
+    return { state: "unseen", reason, message };
+  }
+  if (ready?.status === "True") {
+    return {
+      state: "ready",
+      reason,
+      message: instances === 0 && rollout?.gate === undefined ? `revision ${revision} is ready for instances` : message,
+    };
+  }
+  return { state: conditionOf(definition, "Stalled")?.status === "True" ? "stalled" : "reconciling", reason, message };
+}

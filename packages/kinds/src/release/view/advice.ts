@@ -1,0 +1,84 @@
+/** What a release is doing, and the one command that fits. Both go by what the controller has stored, because it knows more than a reader. */
+
+import { remedy } from "@slipway/objects/facts";
+import { statusOf } from "../../definition/definition-status.ts";
+import { isUnderWay, type Kind } from "../stored/kind.ts";
+import { stateOf } from "../stored/report.ts";
+import { commandTargetOf } from "../stored/rollout-status.ts";
+import { urgencyOf } from "./choose-release.ts";
+import { offeredActions } from "./gate-status.ts";
+import { resume, splitAdvice, titleOfKind } from "./gates.ts";
+import { kindPhaseOf } from "./kind-status.ts";
+import type { Advice, ReleaseView } from "./release-view.ts";
+import { describeHalted } from "./stops.ts";
+
+/**
+ * The kind that has stopped, or else the one whose phase is most urgent, the one that moves, or the outermost.
+ *
+ * @param kinds the outermost first, and not empty
+ */
+export function leadOf(kinds: readonly Kind[]): Kind {
+  const rank = (kind: Kind): number => (stopOf(kind) ? -1 : urgencyOf(kind.definition));
+  const isMoving = ({ name, record }: Kind): number => Number(record.release.turn?.moved.includes(name) === true);
+  return kinds.toSorted((a, b) => rank(a) - rank(b) || isMoving(b) - isMoving(a))[0] as Kind;
+}
+
+/** @param kinds those of the release */
+export function adviseOn(
+  lead: Kind,
+  kinds: readonly Kind[],
+  linked: readonly Kind[],
+): Pick<ReleaseView, "message" | "next"> {
+  const { definition } = lead;
+  const { gate, waitsFor } = statusOf(definition).rollout ?? {};
+  const phase = kindPhaseOf(definition);
+  const stop = stopOf(lead);
+  if (stop !== undefined) return { message: stop.message, next: adviseOnStop(lead) };
+
+  const by = linked.find(({ name }) => name === waitsFor);
+  if (phase === "Stopped" && by?.isWithdrawn) {
+    // An undo of a kind that is on its way back would withdraw its stable revision.
+    const next = isUnderWay(lead)
+      ? undo(lead, "To go back with the rest")
+      : { text: "To go on", command: resume(lead) };
+    return { message: describeHalted(lead, by, "withdrawn"), next };
+  }
+  if (phase === "Stopped" && by !== undefined) {
+    const other = stopOf(by);
+    const why = { text: "To see why", command: `slipway kinds status ${titleOfKind(by)}` };
+    const message = describeHalted(lead, by, other ? "stopped" : "halted", other?.message);
+    return { message, next: other ? adviseOnStop(by) : why };
+  }
+  if (phase === "Withdrawn") {
+    const withdrawn = kinds.filter(({ isWithdrawn }) => isWithdrawn).map(({ latest }) => latest);
+    const message = `an undo has withdrawn ${withdrawn.join(", ")}`;
+    const rest = kinds.filter(({ definition }) => offeredActions(definition).includes("undo"));
+    if (rest[0] === undefined) return { message, next: { text: "Publish corrected code" } };
+    const next = undo(rest[0], "Publish corrected code, or go back with the rest");
+    return { message: `${message}, but not ${rest.map(({ latest }) => latest).join(", ")}`, next };
+  }
+  const { state, message } = stateOf(definition);
+  if (state === "unseen") return { message: "the controller has not seen the latest change yet" };
+  if (phase === "RollingOut" && gate !== undefined) {
+    const { fact, advice } = splitAdvice(gate.message);
+    return { message: fact, next: advice };
+  }
+  return { message: phase === "Complete" ? "" : message };
+}
+
+function stopOf({ definition }: Kind): Kind["record"]["stopped"] {
+  return kindPhaseOf(definition) === "Stopped" ? statusOf(definition).rollout?.stopped : undefined;
+}
+
+/** A stop at which nothing has failed lacks a proof, or has come with a restore. */
+function adviseOnStop(kind: Kind): Advice {
+  const { stopped, down } = statusOf(kind.definition).rollout ?? {};
+  if (stopped?.lacksProof) return { text: "To do without proof", command: resume(kind) };
+  if (stopped?.reason === "RolloutStopped" && down === undefined) return { text: "To go on", command: resume(kind) };
+  return undo(kind, "Publish corrected code, or go back");
+}
+
+function undo({ definition, record }: Kind, text: string): Advice {
+  if (!offeredActions(definition).includes("undo")) return { text: "Publish corrected code" };
+  return { text, command: remedy("Undo", commandTargetOf(definition.spec.kind, record)) };
+}

@@ -1,0 +1,57 @@
+/** Which release somebody means who asks about a kind. */
+
+import { isLatestWithdrawn } from "../../definition/definition-status.ts";
+import { entriesOf } from "../../definition/history.ts";
+import type { KindDefinition } from "../../definition/kind-definition.ts";
+import { releaseOf } from "../decide/grouping.ts";
+import { nestedKinds } from "../stored/links.ts";
+import { type KindPhase, kindPhaseOf } from "./kind-status.ts";
+
+const byUrgency: readonly KindPhase[] = [
+  "Refused",
+  "Stopped",
+  "Deleting",
+  "Pending",
+  "Withdrawn",
+  "RollingOut",
+  "Complete",
+];
+
+/** The lowest needs a person most. */
+export function urgencyOf(definition: KindDefinition): number {
+  return byUrgency.indexOf(kindPhaseOf(definition));
+}
+
+/**
+ * The definitions of the kind's own release. Once that is complete, it is that of a kind which it nests, if that has more to say,
+ * because people know the kind that tenants order.
+ */
+export function chooseRelease(named: KindDefinition, linked: readonly KindDefinition[]): readonly KindDefinition[] {
+  const own = membersOf(named, linked);
+  if (own.some((each) => kindPhaseOf(each) !== "Complete")) return own;
+  const isNews = (inner: KindDefinition): boolean =>
+    kindPhaseOf(inner) === "Withdrawn"
+      ? own.every((each) => lastTimeOf(each) < lastTimeOf(inner))
+      : kindPhaseOf(inner) !== "Complete";
+  const [inner] = own
+    .flatMap((each) => nestedKinds(each, linked))
+    .filter(isNews)
+    .sort((a, b) => urgencyOf(a) - urgencyOf(b));
+  return inner === undefined ? own : membersOf(inner, linked);
+}
+
+/**
+ * A withdrawn revision still names the kinds that have gone on without it, and those are left out. A stable revision that was
+ * published again is no member of the release that it came with, so it is shown alone until it has returned.
+ */
+function membersOf(definition: KindDefinition, linked: readonly KindDefinition[]): readonly KindDefinition[] {
+  const members = releaseOf(definition, linked).filter(
+    (each) => isLatestWithdrawn(each) || releaseOf(each, linked).includes(definition),
+  );
+  const isAlone = !members.includes(definition) && kindPhaseOf(definition) !== "Complete";
+  return isAlone || members.length === 0 ? [definition] : members;
+}
+
+function lastTimeOf(definition: KindDefinition): string {
+  return entriesOf(definition).findLast(({ event }) => event !== "approved")?.time ?? "";
+}

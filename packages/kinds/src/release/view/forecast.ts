@@ -1,0 +1,137 @@
+/** Who goes when: for a plan, and for the status of each instance. */
+
+import { byCodeUnit } from "@slipway/objects";
+import { isAffected } from "../decide/blame.ts";
+import type { Scheduled } from "../decide/schedule.ts";
+import { waitSecondsOf } from "../decide/settings.ts";
+import { comesLater, lacksProof } from "../decide/stages.ts";
+import type { Behind, Standing } from "../decide/standing.ts";
+import type { Member } from "../decide/trees.ts";
+import { waveSizes } from "../decide/wave-size.ts";
+import { inOrder } from "../decide/waves.ts";
+import type { KindWrite } from "../statuses.ts";
+import { describeWindow, titleOf } from "../stored/calendar.ts";
+import { type Kind, needsProof } from "../stored/kind.ts";
+import { approvalsOf, approverOf, describeAction } from "./gates.ts";
+import { describePostponed, listKeys } from "./stops.ts";
+
+export interface PlannedStage {
+  readonly title: string;
+  readonly needsApproval: boolean;
+  /** What follows `slipway kinds approve` in the command that gives it. */
+  readonly approveWith?: string | undefined;
+  readonly waitSeconds: number;
+  /** Those that can move now, in their order. */
+  readonly instances: readonly string[];
+  readonly waves: number;
+  readonly later: readonly { readonly instances: readonly string[]; readonly waitsFor: string }[];
+}
+
+/** Empty if neither stages, windows nor actions have a say. */
+export function planStages(kind: Kind, { release: { settings }, standings }: Scheduled): readonly PlannedStage[] {
+  const behind = standings.filter((each) => each.is === "behind").filter((each) => laggingIn(each, kind).length > 0);
+  const keysOf = (trees: readonly Behind[]): string[] =>
+    trees.flatMap((each) => laggingIn(each, kind)).map(({ instance }) => instance.key);
+  const inWaves = (trees: readonly Behind[]): Pick<PlannedStage, "instances" | "waves"> => {
+    const ordered = inOrder(trees);
+    const groups = [...new Set(ordered.map(({ health }) => health))].map((health) =>
+      keysOf(ordered.filter((each) => each.health === health)),
+    );
+    return {
+      instances: groups.flat(),
+      waves: waveSizes(
+        groups.map(({ length }) => length),
+        0,
+        settings.maxWave,
+      ).length,
+    };
+  };
+  const stages = settings.stages.map((stage, index): PlannedStage => {
+    const trees = behind.filter((each) => each.stage === index && !each.target.isUrgent);
+    const needsApproval = approvalsOf(trees).length > 0;
+    const later = new Map<string, readonly string[]>();
+    for (const each of trees
+      .filter(comesLater)
+      .sort((a, b) => byCodeUnit(a.tree[0].instance.key, b.tree[0].instance.key))) {
+      const gate = each.gates.find(({ is }) => is !== "approval");
+      let waitsFor = gate?.is === "action" ? `a wave after ${describeAction(gate.action)}` : windowOf(each);
+      if (gate?.is === "verification") waitsFor = `a wave after ${describePostponed(gate.verifier)}`;
+      later.set(waitsFor, [...(later.get(waitsFor) ?? []), ...keysOf([each])]);
+    }
+    const waits = new Set(standings.flatMap((each) => (each.stage === index ? each.members.map(waitSecondsOf) : [])));
+    return {
+      title: settings.hasStages ? titleOf(stage, index) : "all namespaces",
+      needsApproval,
+      ...(needsApproval && { approveWith: approverOf(kind, trees) }),
+      waitSeconds: settings.isHurried ? 0 : Math.max(0, ...waits),
+      ...inWaves(trees.filter((each) => !comesLater(each))),
+      later: Array.from(later, ([waitsFor, instances]) => ({ instances, waitsFor })),
+    };
+  });
+  if (!settings.hasStages && stages.every(({ later }) => later.length === 0)) return [];
+  const urgent = inWaves(behind.filter(({ target }) => target.isUrgent));
+  const first = {
+    title: "at once, to leave an abandoned revision",
+    needsApproval: false,
+    waitSeconds: 0,
+    ...urgent,
+    later: [],
+  };
+  return urgent.waves === 0 ? stages : [first, ...stages];
+}
+
+/** A warning for each stage that has instances but can prove nothing, so that a later one is the first to try the revision. */
+export function findUnprovable(kind: Kind, { release: { settings }, standings }: Scheduled): readonly string[] {
+  if (!needsProof(kind)) return [];
+  const canProve = (each: Standing): boolean =>
+    each.is === "behind"
+      ? each.health === "ready" && laggingIn(each, kind).some(isAffected)
+      : !lacksProof(kind, [each]);
+  return settings.stages.flatMap((stage, index) => {
+    const trees = standings.filter((each) => each.stage === index);
+    const members = trees
+      .flatMap((each) => each.members)
+      .filter((each) => each.kind === kind && each.leftOut !== "deleted");
+    if (members.length === 0 || trees.some(canProve) || !standings.some((each) => each.stage > index && canProve(each)))
+      return [];
+    const fact = `its instances are paused, held, not ready or left unchanged: ${listKeys(members)}`;
+    return `Warning: ${titleOf(stage, index)} proves nothing, because ${fact}. A later stage is the first to try the revision.`;
+  });
+}
+
+/** By instance, a sentence about when its update is due. One that waits only for its wave, or whose release is halted, has none. */
+export function dueTimes({ kind, status, scheduled }: KindWrite): ReadonlyMap<string, string> {
+  const due = new Map<string, string>();
+  if (kind.isSaved || (status.stopped ?? status.waitsFor) !== undefined) return due;
+  const isPaused = status.paused !== undefined || status.gate?.reason === "Paused";
+  for (const each of scheduled.standings) {
+    if (each.is !== "behind" || each.target.isUrgent) continue;
+    const isLater = each.stage >= (status.stage ?? (status.stages === undefined ? 1 : Infinity));
+    const conditions = isPaused ? ["once the paused rollout is resumed"] : [];
+    if (isLater) conditions.push(`in stage ${each.stage + 1}`);
+    if (isLater && status.gate?.until !== undefined) conditions.push(`not before ${status.gate.until}`);
+    conditions.push(...describeGates(each));
+    if (conditions.length > 0)
+      for (const { instance } of laggingIn(each, kind))
+        due.set(instance.key, `The update is due ${conditions.join(", ")}`);
+  }
+  return due;
+}
+
+/** The conditions on which a tree's own gates let it move, such as `after an approval`. */
+export function describeGates(tree: Behind): readonly string[] {
+  return tree.gates.flatMap((gate) => {
+    if (gate.is === "approval") return "after an approval";
+    if (gate.is === "window") return `in ${windowOf(tree)}`;
+    if (gate.is === "action") return `after ${describeAction(gate.action)}`;
+    return gate.is === "verification" ? `after ${describePostponed(gate.verifier)}` : [];
+  });
+}
+
+function laggingIn({ target }: Behind, kind: Kind): readonly Member[] {
+  return target.lagging.filter((each) => each.kind === kind);
+}
+
+function windowOf({ tree: [{ kind, instance }] }: Behind): string {
+  return describeWindow(instance.namespace, kind.calendar) ?? "";
+}

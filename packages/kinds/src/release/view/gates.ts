@@ -1,0 +1,203 @@
+/** The words for what a release waits for between two waves: `status.rollout.gate`. */
+
+import { byCodeUnit, formatTime } from "@slipway/objects";
+import { remedy } from "@slipway/objects/facts";
+import type { RolloutGate } from "../../definition/definition-status.ts";
+import { listSome } from "../../definition/names.ts";
+import { isAffected } from "../decide/blame.ts";
+import type { Scheduled } from "../decide/schedule.ts";
+import type { AwaitedApproval } from "../decide/settings.ts";
+import type { Behind, Standing } from "../decide/standing.ts";
+import { isPassed, thoseThat } from "../decide/verification-rounds.ts";
+import { describeWindow, titleOf } from "../stored/calendar.ts";
+import type { RunningAction } from "../stored/instance.ts";
+import type { Kind } from "../stored/kind.ts";
+import { nameOf, nests } from "../stored/links.ts";
+import { commandTargetOf } from "../stored/rollout-status.ts";
+import type { Advice } from "./release-view.ts";
+import { describePostponed, listKeys, noProof } from "./stops.ts";
+
+/** Tells whether the release of another kind goes on without a person or a window. */
+export type IsBusy = (kind: Kind) => boolean;
+
+/** Returns `undefined` if the step is at no gate. All kinds of a release show its gate, so that any of them tells what it waits for. */
+export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): RolloutGate | undefined {
+  const { step, release } = scheduled;
+  if (step.do === "complete") {
+    const later = step.later.filter(({ target }) => target.lagging.some((each) => each.kind === kind));
+    return gateOfTrees(later, [kind], scheduled, isBusy);
+  }
+  if (step.do !== "wait") return undefined;
+  switch (step.for) {
+    case "definition": {
+      const fact = `the release was built with a version of KindDefinition/${nameOf(step.missing)} that has not arrived`;
+      const message = `${fact}. Apply all definitions of one build, or go on with those that are there: ${resume(kind)}`;
+      return { reason: "Kind", message, kind: nameOf(step.missing), isBrief: false };
+    }
+    case "retiring": {
+      const name = titleOfKind(step.kind);
+      const message = `it goes out with the next revision of ${name}, once no instance sets the field which that removes. To see which do: slipway kinds status ${name}`;
+      const isBrief = release.fleet.kinds.some((each) => nests(each.definition, step.kind.definition) && isBusy(each));
+      return { reason: "Kind", message, kind: step.kind.name, isBrief };
+    }
+    case "pause":
+      return { reason: "Paused", message: `the rollout is paused. To go on: ${resume(step.by)}`, kind: step.by.name };
+    case "gates":
+      return gateOfTrees(step.trees, release.kinds, scheduled, isBusy);
+    case "postponed": {
+      const verifiers = step.trials.flatMap((each) => thoseThat("postponed", each));
+      const [awaited, isBrief] = [
+        verifiers.map(describePostponed),
+        verifiers.some(({ postponed }) => postponed?.isBrief),
+      ];
+      const advice = adviseHaste(release.kinds.at(-1) ?? kind, scheduled);
+      return {
+        reason: "Action",
+        message: `the release waits for ${listSome(awaited, "; ", 1)}. The run is repeated. ${advice}`,
+        isBrief,
+      };
+    }
+    case "settling": {
+      const keys = listKeys(step.trees.flatMap(({ members }) => members.slice(0, 1)));
+      const message = {
+        fix: `waiting to see whether ${keys} recovers, or needs this revision as a fix`,
+        canary: `waiting for ${keys} to be ready before the revision is tried`,
+        proof: `waiting for ${keys} to ${step.trees[0]?.is === "failed" || release.settings.minReadySeconds === 0 ? "be ready again" : `stay ready for ${release.settings.minReadySeconds} s`}`,
+      }[step.as];
+      return { reason: "Settling", message };
+    }
+    case "watch": {
+      const until = formatTime(new Date(step.untilMs ?? 0));
+      const advice = adviseHaste(release.kinds.at(-1) ?? kind, scheduled);
+      return { reason: "Wait", message: `${titleOfStage(scheduled)} is watched until ${until}. ${advice}`, until };
+    }
+    case "witness": {
+      const owed = step.keys.length === 0 ? "" : ` Held, paused or not ready: ${listSome(step.keys, ", ", 3)}.`;
+      const fact = `${titleOfStage(scheduled)} has no instance left to watch, so its time does not count.`;
+      return { reason: "Proof", message: `${fact}${owed} To pass the stage: ${resume(step.kind)}` };
+    }
+    case "proof": {
+      const subject = step.kind === kind ? "" : `its release waits for ${titleOfKind(step.kind)}: `;
+      const fails = scheduled.standings.some(({ trial }) => !isPassed(trial));
+      const why = fails ? "Held, paused, not ready or not verified" : "Held, paused or not ready";
+      const owed = `${step.areDeleted ? "Deleted too early" : why}: ${listSome(step.keys, ", ", 3)}`;
+      return { reason: "Proof", message: `${subject}${noProof}. ${owed}. To do without proof: ${resume(step.kind)}` };
+    }
+    case "release":
+      return gateBehind(step.kind, "", isBusy);
+    default:
+      return undefined;
+  }
+}
+
+/** Of several gates, this names the one that a person can open, or that opens first. */
+function gateOfTrees(
+  trees: readonly Behind[],
+  kinds: readonly Kind[],
+  scheduled: Scheduled,
+  isBusy: IsBusy,
+): RolloutGate | undefined {
+  const order = ["approval", "pause", "release", "action", "verification", "window"] as const;
+  const first = order.find((is) => trees.some(({ gates }) => gates[0]?.is === is));
+  const waiting = trees
+    .filter(({ gates }) => gates[0]?.is === first)
+    .sort((a, b) => opensAtMs(a) - opensAtMs(b) || byCodeUnit(a.tree[0].instance.key, b.tree[0].instance.key));
+  const lagging = waiting.flatMap(({ target }) => target.lagging);
+  const awaited = approvalsOf(waiting);
+  // The gate speaks of the outermost kind, which tenants know.
+  const lead = kinds.findLast((kind) =>
+    awaited.length > 0 ? awaited.some(({ of }) => of === kind) : lagging.some((each) => each.kind === kind),
+  );
+  const gate = waiting[0]?.gates[0];
+  if (lead === undefined || gate === undefined) return undefined;
+  const members = lagging.filter(({ kind }) => kind === lead);
+  const subject = `${listKeys(members)} ${members.length === 1 ? "waits" : "wait"} for`;
+  const namespaces = [...new Set(waiting.map(({ tree }) => tree[0].instance.namespace))];
+  switch (gate.is) {
+    case "approval": {
+      const command = remedy("Approve", `${approverOf(lead, waiting)} --revision ${lead.latest}`);
+      const approvals = new Map(
+        awaited.map(({ by, stage }) => [`${by.name} ${stage}`, { definition: by.name, kind: titleOfKind(by), stage }]),
+      );
+      const changesNothing = !scheduled.standings.some((each) => each.members.some(isAffected)) || undefined;
+      const message = `${titleOfStage(scheduled)} waits for approval: ${listKeys(members)}. To go on: ${command}`;
+      return { reason: "Approval", message, approvals: [...approvals.values()], changesNothing };
+    }
+    case "pause": {
+      const name = titleOfKind(gate.kind);
+      const message = `the rollouts of ${name} are paused, and so are those of what it nests. To go on: ${remedy("Resume", name)}`;
+      return { reason: "Paused", message, kind: gate.kind.name };
+    }
+    case "release":
+      return gateBehind(gate.kind, namespaces[0] ? ` in namespace ${namespaces[0]}` : "", isBusy);
+    case "action": {
+      const actions = new Set(
+        waiting.flatMap(({ gates: [each] }) => (each?.is === "action" ? describeAction(each.action) : [])),
+      );
+      return { reason: "Action", message: `${subject} ${listSome([...actions].sort(byCodeUnit), "; ", 3)}` };
+    }
+    case "verification":
+      return {
+        reason: "Action",
+        message: `${subject} ${describePostponed(gate.verifier)}. The run is repeated. ${adviseHaste(lead, scheduled)}`,
+        isBrief: gate.verifier.postponed?.isBrief,
+      };
+    case "window": {
+      const windows = namespaces.flatMap((each) => describeWindow(each, lead.calendar) ?? []);
+      const untilMs = waiting.map(opensAtMs).find((each) => each > 0);
+      const message = `${subject} ${listSome(windows, "; ", 3)}. ${adviseHaste(lead, scheduled)}`;
+      return { reason: "Window", message, until: untilMs === undefined ? undefined : formatTime(new Date(untilMs)) };
+    }
+  }
+}
+
+/** The last sentence of a gate's message has the command that opens it, if one does. */
+export function splitAdvice(message: string): { readonly fact: string; readonly advice?: Advice } {
+  const [, fact, text = "", command] = /^(.*)\. ([^.]*): (slipway kinds [^\n]*)$/s.exec(message) ?? [];
+  return fact === undefined ? { fact: message } : { fact, advice: { text, command } };
+}
+
+function gateBehind(kind: Kind, place: string, isBusy: IsBusy): RolloutGate {
+  const message = `waiting for the rollout of ${titleOfKind(kind)}${place}. To see why: slipway kinds status ${titleOfKind(kind)}`;
+  return { reason: "Kind", message, kind: kind.name, isBrief: isBusy(kind) };
+}
+
+export function approvalsOf(standings: readonly Standing[]): readonly AwaitedApproval[] {
+  return standings.flatMap((each) =>
+    each.is === "behind" && each.gates[0]?.is === "approval" ? each.gates[0].approvals : [],
+  );
+}
+
+/** How `slipway kinds approve` names the approvals that these trees lack. Without `--release`, it takes the kind that declares the stage. */
+export function approverOf(kind: Kind, waiting: readonly Standing[]): string {
+  const [declaring = kind, ...others] = new Set(approvalsOf(waiting).map(({ by }) => by));
+  const isWhole = kind.record.release.revisions.length > 1 || others.length > 0;
+  return isWhole ? `${titleOfKind(kind)} --release` : titleOfKind(declaring);
+}
+
+function adviseHaste(kind: Kind, { standings }: Scheduled): string {
+  const note = approvalsOf(standings).length > 0 ? ", which also counts as an approval" : "";
+  return `To go on at once${note}: ${remedy("ApproveNow", approverOf(kind, standings))}`;
+}
+
+export function describeAction({ name, kind, key }: RunningAction): string {
+  return `the end of the action ${name} of ${kind} ${key}`;
+}
+
+/** 0 for a window that cannot be read, so that it is named first. */
+function opensAtMs({ tree: [{ kind, instance }] }: Behind): number {
+  const window = kind.calendar.windowOf(instance.namespace);
+  return window.state === "closed" ? window.opensMs : 0;
+}
+
+function titleOfStage({ release, step: { stage = 0 } }: Scheduled): string {
+  return titleOf(release.settings.stages[stage] ?? {}, stage);
+}
+
+export function titleOfKind({ definition }: Kind): string {
+  return definition.spec.kind;
+}
+
+export function resume(kind: Kind): string {
+  return remedy("Resume", commandTargetOf(titleOfKind(kind), kind.record));
+}

@@ -1,0 +1,67 @@
+/** The histories of some kinds as one list, for people. */
+
+import { byCodeUnit } from "@slipway/objects";
+import { entriesOf, type HistoryEntry, type Origin } from "../../definition/history.ts";
+import type { KindDefinition } from "../../definition/kind-definition.ts";
+
+/** What has happened to one kind, or to several at once. */
+export type HistoryRow = Origin &
+  Pick<HistoryEntry, "event"> & {
+    /** One for each message, with the revisions that it is about. */
+    readonly parts: readonly Pick<HistoryEntry, "revisions" | "message">[];
+  };
+
+/** The kinds of one release record the same event within this time, in milliseconds. */
+const togetherMs = 5_000;
+
+/** The oldest first. */
+export function historyRowsOf(definitions: readonly KindDefinition[]): readonly HistoryRow[] {
+  const groups: Placed[][] = [];
+  for (const placed of definitions.flatMap(place).sort((a, b) => byCodeUnit(a.order, b.order))) {
+    const group = groups.at(-1);
+    if (group?.every((other) => belongTogether(other, placed))) group.push(placed);
+    else groups.push([placed]);
+  }
+  return groups.map((group) => rowOf(group.map(({ entry }) => entry)));
+}
+
+interface Placed {
+  readonly definition: KindDefinition;
+  readonly entry: HistoryEntry;
+  /** Its time, as far as that fits its place among the entries of its kind. People's clocks may be wrong. */
+  readonly order: string;
+}
+
+function place(definition: KindDefinition): readonly Placed[] {
+  let order = "";
+  return entriesOf(definition).map((entry, index, all) => {
+    const observed = all.slice(index).find(({ user }) => user === undefined)?.time ?? entry.time;
+    const time = byCodeUnit(entry.time, observed) < 0 ? entry.time : observed;
+    if (time > order) order = time;
+    return { definition, entry, order };
+  });
+}
+
+function belongTogether(a: Placed, b: Placed): boolean {
+  const isAlike = (["event", "user", "commit"] as const).every((field) => a.entry[field] === b.entry[field]);
+  return isAlike && a.definition !== b.definition && Date.parse(b.order) - Date.parse(a.order) <= togetherMs;
+}
+
+function rowOf(entries: readonly HistoryEntry[]): HistoryRow {
+  const { revisions: _, message: __, ...first } = entries[0] as HistoryEntry; // no group is empty
+  const parts = [...new Set(entries.map(({ message }) => message))].map((message) => ({
+    revisions: [...new Set(entries.flatMap((each) => (each.message === message ? each.revisions : [])))],
+    message,
+  }));
+  return { ...first, parts };
+}
+
+/** Such as `3f9c0a17 (dirty)`. It is empty without a commit. */
+export function describeCommit({ commit, isClean }: Pick<Origin, "commit" | "isClean">): string {
+  return commit === undefined ? "" : `${commit.slice(0, 8)} (${isClean ? "clean" : "dirty"})`;
+}
+
+/** The user, or who else is behind a row. */
+export function describeActor({ user, event }: HistoryRow): string {
+  return user ?? (event === "stopped" || event === "completed" ? "controller" : "unknown");
+}

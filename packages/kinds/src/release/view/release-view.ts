@@ -1,0 +1,91 @@
+/** One release, for whoever is on call. `kinds status` and the dashboard show it, and it is the same for each of its kinds. */
+
+import type { RolloutGate } from "../../definition/definition-status.ts";
+import type { FailureGroup } from "./failure-groups.ts";
+import type { StageStatus } from "./gate-status.ts";
+import type { HistoryRow } from "./history-rows.ts";
+import type { KindPhase, RevisionState } from "./kind-status.ts";
+import type { Offer } from "./offers.ts";
+
+export interface ReleaseView {
+  /** The outermost first. */
+  readonly kinds: readonly NamedKind[];
+  /** The kind that has most to say, such as the one that has stopped. The phase is that of this kind. */
+  readonly lead: NamedKind;
+  readonly phase: KindPhase;
+  readonly gate?: RolloutGate["reason"] | undefined;
+  /** What the release is doing, or why it has stopped. It has no advice. */
+  readonly message: string;
+  /** Absent if nobody has to act. */
+  readonly next?: Advice | undefined;
+  readonly isPaused: boolean;
+  /** Those that are the latest of their kinds, are stable, or are in use. */
+  readonly revisions: readonly { readonly name: string; readonly state: RevisionState; readonly instances: number }[];
+  /** They count trees. Empty unless a release with stages is under way. */
+  readonly stages: readonly StageStatus[];
+  /** In the order of {@link treeStandings}. */
+  readonly trees: readonly TreeRow[];
+  /** The instances of those trees that are not ready for a cause of their own, and not because of what they nest. */
+  readonly failures: readonly (FailureGroup & NamedKind)[];
+  /** The linked kinds that are in other releases, which are not complete. */
+  readonly others: readonly (NamedKind & { readonly phase: KindPhase })[];
+  /** The revisions to which an undo would return, and the trees that it would move. */
+  readonly undo: { readonly restored: readonly string[]; readonly trees: readonly string[] };
+  /** Of all linked kinds, because their releases reach the same trees. */
+  readonly history: readonly HistoryRow[];
+}
+
+export interface ReleaseReading {
+  readonly view: ReleaseView;
+  readonly offers: readonly Offer[];
+  /** The kinds whose instances the user may not list, so that the view lacks them. */
+  readonly unreadable: readonly string[];
+}
+
+export interface NamedKind {
+  readonly kind: string;
+  /** The name of its definition. */
+  readonly definition: string;
+}
+
+export interface Advice {
+  readonly text: string;
+  readonly command?: string | undefined;
+}
+
+/**
+ * - `failed`: the release, or an abandoned one before it, has done harm.
+ * - `down`: the tree is not ready for another cause.
+ * - `returning` and `stable`: after an undo, the tree has yet to get the earlier code and become ready, or it has.
+ */
+export const treeStandings = [
+  "failed",
+  "down",
+  "returning",
+  "moving",
+  "behind",
+  "left out",
+  "updated",
+  "stable",
+] as const;
+
+/** The kind is that of the root. */
+export interface TreeRow extends NamedKind {
+  /** `namespace/name` of the root. */
+  readonly key: string;
+  /** From 1. Absent if the release has no stages, or the reader may not list Namespaces. */
+  readonly stage?: number | undefined;
+  readonly standing: (typeof treeStandings)[number];
+  /** Absent if the tree has no verification, or is `stable`. */
+  readonly verification?:
+    | "passed"
+    | "failed"
+    | "passed before"
+    | "failed before"
+    | "postponed"
+    | "due"
+    | "not run"
+    | undefined;
+  /** Why it stands so, or `""`. */
+  readonly message: string;
+}
