@@ -77,7 +77,7 @@ export async function startListeningKubeCluster(crdFolder?: string, hasControlle
   const folder = await mkdtemp(join(tmpdir(), "slipway-replay-"));
   const now = (): Date => new Date();
   const certificates = await openCertificates(folder, { now });
-  const listener = await listen(started.cluster.server.handle, {
+  const listener = await listen((request) => started.cluster.server.handle(request), {
     port: 0,
     certificate: certificates.certificate,
     key: certificates.key,

@@ -28,11 +28,26 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-test.for(["basics", "watch-selectors", "generate-name"])(
-  "what is recorded from a server over TLS replays without a difference in process: %s",
-  async (name) => {
+// Managers are sorted by the second in which they wrote, so the test sets the clock: the first requests share a second,
+// and each later one has its own. The twentieth request of watch-selectors is the last write during a watch.
+test.for([
+  { name: "basics", inFirstSecond: 5 },
+  { name: "generate-name", inFirstSecond: 5 },
+  { name: "watch-selectors", inFirstSecond: 19 },
+])(
+  "what is recorded from a server over TLS replays without a difference in process: $name",
+  async ({ name, inFirstSecond }) => {
     const file = join(folder, `${name}.jsonl`);
     await using cluster = await startListeningKubeCluster("tests/recordings/kube/crds");
+    const { server } = cluster.cluster;
+    const { handle } = server;
+    const startMs = cluster.now().getTime();
+    let count = 0;
+    vi.spyOn(server, "handle").mockImplementation((request) => {
+      count += 1;
+      cluster.setTime(new Date(startMs + 1_000 * Math.max(0, count - inFirstSecond)));
+      return handle(request);
+    });
     await writeFile(join(folder, "kubeconfig"), cluster.kubeconfig);
     const sequence = `${recordings}/kube/http/${name}.jsonl`;
     expect(await record(["--kubeconfig", join(folder, "kubeconfig"), "--sequence", sequence, "--out", file])).toBe(0);

@@ -9,7 +9,9 @@ export class RecordedClock {
 
   /** `undefined` as long as no answer has told a time. Never before that of the step before. */
   timeOf(step: HttpStep): Date | undefined {
-    const values = [step.body.form === "json" ? step.body.value : null, ...(step.watch?.events ?? [])];
+    // The events of a watch tell when it ended, which is too late for the steps that run during it.
+    const events = step.during.length === 0 ? (step.watch?.events ?? []) : [];
+    const values = [step.body.form === "json" ? step.body.value : null, ...events];
     for (const time of values.flatMap(timesIn)) {
       const start = this.#now ?? time;
       // Times far away are those of requests.
