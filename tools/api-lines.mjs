@@ -4,8 +4,24 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
 
+/** The entries that 8d24727 or c994daa had, and that the package `slipway` does not export. They stay promised. */
+const earlyEntries = ["apiserver/host", "core/internal", "core/output-path", "objects/compose", "objects/yaml-reader"];
+
 /**
- * The exports of every entry, and the declarations of all the types that they mention.
+ * The subpaths that a package exports, each with the file of its declarations.
+ *
+ * @param {string} folder
+ */
+function entriesIn(folder) {
+  /** @type {{ exports?: Record<string, { types?: string }> }} */
+  const { exports = {} } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+  return Object.entries(exports).flatMap(([path, { types }]) =>
+    types === undefined ? [] : { path, file: join(folder, types) },
+  );
+}
+
+/**
+ * The exports of every promised entry, and the declarations of all the types that they mention.
  *
  * @param {string} root
  * @returns {Map<string, Set<string>>} the lines of each package
@@ -14,13 +30,12 @@ export function exportLines(root) {
   const packages = join(root, "packages");
   // The drop-in's API is that of cdk8s, and its own tests compare the two.
   const names = readdirSync(packages).filter((name) => name !== "cdk8s");
-  const entries = names.flatMap((name) => {
-    /** @type {{ exports?: Record<string, { types?: string }> }} */
-    const { exports = {} } = JSON.parse(readFileSync(join(packages, name, "package.json"), "utf8"));
-    return Object.entries(exports).flatMap(([path, { types }]) =>
-      types === undefined ? [] : { name, specifier: name + path.slice(1), file: join(packages, name, types) },
-    );
-  });
+  const exported = new Set(entriesIn(root).map(({ file }) => file));
+  const entries = names
+    .flatMap((name) =>
+      entriesIn(join(packages, name)).map(({ path, file }) => ({ name, specifier: name + path.slice(1), file })),
+    )
+    .filter(({ specifier, file }) => exported.has(file) || earlyEntries.includes(specifier));
   const program = ts.createProgram(
     entries.map(({ file }) => file),
     { module: ts.ModuleKind.NodeNext, strict: true, types: [] },

@@ -1,6 +1,6 @@
 // @ts-check
 /** Compares the built packages with the report in tests/compat/api. With --update, rewrites the report. */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
@@ -42,7 +42,10 @@ If they were never released, or every such program still compiles and runs: npm 
 `);
   process.exitCode = 1;
 } else if (update) {
-  for (const report of reports) writeFileSync(report.path, `${report.after.join("\n")}\n`);
+  for (const report of reports) {
+    if (report.after.length === 0) rmSync(report.path, { force: true });
+    else writeFileSync(report.path, `${report.after.join("\n")}\n`);
+  }
   process.stdout.write("Updated tests/compat/api.\n");
 } else {
   const known = new Set(before);
