@@ -164,7 +164,7 @@ const release: readonly Row[] = [
   { name: "newest-node", minutes: 6, commands: [inFreshClone(nodeVersions.newest)], needs: ["other-nodes"] },
   {
     name: "upgrade-midway",
-    minutes: 7,
+    minutes: 11,
     files: ["tests/compat/upgrade-*.e2e.ts"],
     needs: [...built.needs, "releases"],
   },
@@ -218,7 +218,7 @@ const slow: readonly Row[] = [
   ),
 
   ...about(ofComposing, [
-    { name: "synth", minutes: 9, files: [...synth, ...slowDropIn, "tests/{cdk8s,cli}/*.slow.ts"], needs: ["build"] },
+    { name: "synth", minutes: 9, files: [...synth, ...slowDropIn, "tests/{cdk8s,cli}/*.slow.ts"], ...built },
     ...inParts(
       [["tests/drop-in/project.e2e.ts"], ["tests/drop-in/*.e2e.ts", "!tests/drop-in/{project,managers}.e2e.ts"]],
       {

@@ -11,10 +11,14 @@ export const releases: readonly string[] = [
   "f63712cf",
   "058bfac0",
   "2cd1e88b",
+  "07f402fe",
 ];
 
 /** The releases that have kinds in TypeScript. */
 export const releasesWithKinds: readonly string[] = releases.slice(releases.indexOf("a745aaa0"));
+
+/** The releases that move linked kinds together. */
+export const releasesWithLinkedKinds: readonly string[] = releases.slice(releases.indexOf("2cd1e88b"));
 
 export const thisCheckout: string = join(import.meta.dirname, "../..");
 

@@ -1,7 +1,8 @@
-/** 2cd1e88b told a release by the time of its arrival. It leaves some staged, stopped and half undone, and this checkout takes over. */
+/** An earlier version leaves releases of linked kinds staged, stopped and half undone, and this checkout takes over. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { releasesWithLinkedKinds } from "./releases.ts";
 import { startRelease } from "./upgrade.ts";
 
 const kinds = ["Shop", "Store"] as const;
@@ -68,90 +69,94 @@ export default defineKind({
 const definitionOf = (kind: Kind, name: string) => `${kind.toLowerCase()}s.${name}.example`;
 const inEachScene = (play: (scene: Scene) => Promise<unknown>) => Promise.all(scenes.map(play));
 
-test("an upgrade in the middle of a staged, a stopped and an undone release moves nobody until a command says so", async () => {
-  const { cwd, kubectl, each, slipway, upgrade } = await startRelease("2cd1e88b");
-  const write = (name: string, release: string, state?: Scene["state"]) => {
-    mkdirSync(join(cwd, name), { recursive: true });
-    for (const kind of kinds)
-      writeFileSync(join(cwd, name, `${kind}.ts`), moduleOf(kind, `${name}.example`, release, state));
-  };
-  const order = async (name: string, namespace: string) => {
-    const shop = { apiVersion: `${name}.example/v1`, kind: "Shop", metadata: { name: "a" }, spec: {} };
-    writeFileSync(join(cwd, `${name}.json`), JSON.stringify(shop));
-    await kubectl(`create namespace ${namespace}`);
-    await kubectl(`apply -n ${namespace} -f ${name}.json`);
-    await kubectl(`wait -n ${namespace} --for=condition=Ready --timeout 120s -f ${name}.json`);
-  };
-  const tree = (namespace: string) =>
-    each(`configmaps -n ${namespace} -l slipway/kind`, "{.metadata.name} {.data.release}");
-  const trees = (name: string) => Promise.all([tree(`${name}-first`), tree(`${name}-last`)]);
-  const statusOf = async (kind: Kind, name: string) =>
-    JSON.parse(await kubectl(`get kinddefinition ${definitionOf(kind, name)} -o jsonpath={.status}`));
-  /** With their versions, so that a move shows even if it was taken back. */
-  const settings = () =>
-    inEachScene(({ name }) =>
-      Promise.all(
-        ["first", "last"].map((stage) =>
-          each(
-            `configmaps -n ${name}-${stage} -l slipway/kind`,
-            "{.metadata.namespace} {.data} {.metadata.resourceVersion}",
+test.for(releasesWithLinkedKinds)(
+  "an upgrade from %s in the middle of a staged, a stopped and an undone release moves nobody until a command says so",
+  { timeout: 600_000 },
+  async (commit) => {
+    const { cwd, kubectl, each, slipway, upgrade } = await startRelease(commit);
+    const write = (name: string, release: string, state?: Scene["state"]) => {
+      mkdirSync(join(cwd, name), { recursive: true });
+      for (const kind of kinds)
+        writeFileSync(join(cwd, name, `${kind}.ts`), moduleOf(kind, `${name}.example`, release, state));
+    };
+    const order = async (name: string, namespace: string) => {
+      const shop = { apiVersion: `${name}.example/v1`, kind: "Shop", metadata: { name: "a" }, spec: {} };
+      writeFileSync(join(cwd, `${name}.json`), JSON.stringify(shop));
+      await kubectl(`create namespace ${namespace}`);
+      await kubectl(`apply -n ${namespace} -f ${name}.json`);
+      await kubectl(`wait -n ${namespace} --for=condition=Ready --timeout 120s -f ${name}.json`);
+    };
+    const tree = (namespace: string) =>
+      each(`configmaps -n ${namespace} -l slipway/kind`, "{.metadata.name} {.data.release}");
+    const trees = (name: string) => Promise.all([tree(`${name}-first`), tree(`${name}-last`)]);
+    const statusOf = async (kind: Kind, name: string) =>
+      JSON.parse(await kubectl(`get kinddefinition ${definitionOf(kind, name)} -o jsonpath={.status}`));
+    /** With their versions, so that a move shows even if it was taken back. */
+    const settings = () =>
+      inEachScene(({ name }) =>
+        Promise.all(
+          ["first", "last"].map((stage) =>
+            each(
+              `configmaps -n ${name}-${stage} -l slipway/kind`,
+              "{.metadata.namespace} {.data} {.metadata.resourceVersion}",
+            ),
           ),
         ),
-      ),
-    );
-  /** Another team's Store arrives alone, waits for its Shop in vain, and goes out. By then, a wrong move has happened too. */
-  const letAnotherReleasePass = async (release: string) => {
-    write("other", release);
-    await slipway("apply", "other/Store.ts", "--set", "other", "--no-prune", "--yes");
-    await expect.poll(() => tree("other")).toBe(running("old", release));
-  };
-  const farDay = new Date(Date.now() + 3 * 86_400_000).toUTCString().slice(0, 3);
+      );
+    /** Another team's Store arrives alone, waits for its Shop in vain, and goes out. By then, a wrong move has happened too. */
+    const letAnotherReleasePass = async (release: string) => {
+      write("other", release);
+      await slipway("apply", "other/Store.ts", "--set", "other", "--no-prune", "--yes");
+      await expect.poll(() => tree("other")).toBe(running("old", release));
+    };
+    const farDay = new Date(Date.now() + 3 * 86_400_000).toUTCString().slice(0, 3);
 
-  write("other", "old");
-  await slipway("apply", "other", "--yes");
-  await order("other", "other");
-  await inEachScene(async ({ name, state }) => {
-    const [first, last] = [`${name}-first`, `${name}-last`];
-    write(name, "old", state);
-    await slipway("apply", name, "--yes");
-    for (const namespace of [first, last]) await order(name, namespace);
-    await kubectl(`label namespace ${first} tier=internal`);
-    for (const namespace of state === "stopped" ? [last] : [first, last])
-      await kubectl(`create configmap gate -n ${namespace}`);
-    if (state === "undone")
-      await kubectl(`annotate namespace ${last}`, `slipway/maintenance-window=${farDay} 02:00-04:00 UTC`);
-    write(name, "new", state);
-    await slipway("apply", name, "--yes", ...(state === "stopped" ? ["--no-wait"] : []));
-    if (state === "stopped")
-      await expect.poll(() => statusOf("Store", name), { message: name }).toHaveProperty("rollout.stopped");
-    if (state === "undone") {
-      await slipway("kinds", "undo", definitionOf("Store", name));
-      await kubectl(`annotate namespace ${last} slipway/maintenance-window-`);
-    }
-  });
-  await letAnotherReleasePass("before");
-  for (const { name, state } of scenes) expect(await trees(name), name).toEqual([firstTrees[state], running("old")]);
-  const before = await settings();
+    write("other", "old");
+    await slipway("apply", "other", "--yes");
+    await order("other", "other");
+    await inEachScene(async ({ name, state }) => {
+      const [first, last] = [`${name}-first`, `${name}-last`];
+      write(name, "old", state);
+      await slipway("apply", name, "--yes");
+      for (const namespace of [first, last]) await order(name, namespace);
+      await kubectl(`label namespace ${first} tier=internal`);
+      for (const namespace of state === "stopped" ? [last] : [first, last])
+        await kubectl(`create configmap gate -n ${namespace}`);
+      if (state === "undone")
+        await kubectl(`annotate namespace ${last}`, `slipway/maintenance-window=${farDay} 02:00-04:00 UTC`);
+      write(name, "new", state);
+      await slipway("apply", name, "--yes", ...(state === "stopped" ? ["--no-wait"] : []));
+      if (state === "stopped")
+        await expect.poll(() => statusOf("Store", name), { message: name }).toHaveProperty("rollout.stopped");
+      if (state === "undone") {
+        await slipway("kinds", "undo", definitionOf("Store", name));
+        await kubectl(`annotate namespace ${last} slipway/maintenance-window-`);
+      }
+    });
+    await letAnotherReleasePass("before");
+    for (const { name, state } of scenes) expect(await trees(name), name).toEqual([firstTrees[state], running("old")]);
+    const before = await settings();
 
-  await upgrade();
-  await letAnotherReleasePass("after");
-  expect(await settings()).toEqual(before);
+    await upgrade();
+    await letAnotherReleasePass("after");
+    expect(await settings()).toEqual(before);
 
-  // A stop outlasts its cause.
-  await kubectl("create configmap gate -n stopped-resume-first");
-  await kubectl("wait -n stopped-resume-first --for=condition=Ready --timeout 120s stores.stopped-resume.example/a");
-  await letAnotherReleasePass("mended");
-  expect(await tree("stopped-resume-last")).toBe(running("old"));
+    // A stop outlasts its cause.
+    await kubectl("create configmap gate -n stopped-resume-first");
+    await kubectl("wait -n stopped-resume-first --for=condition=Ready --timeout 120s stores.stopped-resume.example/a");
+    await letAnotherReleasePass("mended");
+    expect(await tree("stopped-resume-last")).toBe(running("old"));
 
-  await inEachScene(async ({ name, command }) => {
-    await slipway("kinds", command, definitionOf(command === "resume" ? "Store" : "Shop", name), "--release");
-    const wanted = running(command === "undo" ? "old" : "new");
-    await expect.poll(() => trees(name), { message: name }).toEqual([wanted, wanted]);
-    for (const kind of kinds) {
-      await kubectl(`wait ${definitionOf(kind, name)} -A --all --for=condition=Ready --timeout 120s`);
-      await expect
-        .poll(async () => (await statusOf(kind, name)).completedRevisions, { message: name })
-        .toHaveLength(command === "undo" ? 1 : 2);
-    }
-  });
-}, 600_000);
+    await inEachScene(async ({ name, command }) => {
+      await slipway("kinds", command, definitionOf(command === "resume" ? "Store" : "Shop", name), "--release");
+      const wanted = running(command === "undo" ? "old" : "new");
+      await expect.poll(() => trees(name), { message: name }).toEqual([wanted, wanted]);
+      for (const kind of kinds) {
+        await kubectl(`wait ${definitionOf(kind, name)} -A --all --for=condition=Ready --timeout 120s`);
+        await expect
+          .poll(async () => (await statusOf(kind, name)).completedRevisions, { message: name })
+          .toHaveLength(command === "undo" ? 1 : 2);
+      }
+    });
+  },
+);
