@@ -289,6 +289,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "definition",
     "schema",
   ],
+  "kinds/src/release": ["index.ts statuses.ts", "view", "decide", "stored"],
   "kinds/src/controller": ["index.ts", "definitions", "releases", "revisions.ts"],
   "kinds/src/instances": [
     "instance-controller.ts",

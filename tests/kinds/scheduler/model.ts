@@ -5,13 +5,14 @@ import type { KindDefinition } from "../../../packages/kinds/src/definition/kind
 import { formatKey, instanceLabel } from "../../../packages/kinds/src/definition/names.ts";
 import type { VerificationRequest } from "../../../packages/kinds/src/record/verifications.ts";
 import { comesEarly } from "../../../packages/kinds/src/release/decide/arrival.ts";
-import { assignmentOf, revisionFor } from "../../../packages/kinds/src/release/decide/assignment.ts";
+import { revisionFor } from "../../../packages/kinds/src/release/decide/assignment.ts";
 import { revisionChangeAfter } from "../../../packages/kinds/src/release/decide/revision-change.ts";
 import { requestsFor, schedule } from "../../../packages/kinds/src/release/decide/schedule.ts";
 import { type TreeView, treeViewOf } from "../../../packages/kinds/src/release/decide/tree-view.ts";
 import { type KindWrite, statusesOf } from "../../../packages/kinds/src/release/statuses.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "../../../packages/kinds/src/release/stored/instance.ts";
 import type { KindFacts } from "../../../packages/kinds/src/release/stored/kind.ts";
+import { assignmentOf } from "../../../packages/kinds/src/release/stored/revisions.ts";
 import type { Live } from "../live.ts";
 import type { KindInput, Leader, Write } from "./seam.ts";
 import { publishedOf } from "./view.ts";

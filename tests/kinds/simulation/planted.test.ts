@@ -83,7 +83,7 @@ const faults: readonly Fault[] = [
     name: `a turn whose ${isAlone ? "instance" : "tree"} is deleted counts as passed`,
     file: "kinds/src/release/decide/waves.ts",
     text: "peers.filter(passedLastTurn).length",
-    becomes: "Math.max(...release.kinds.map(({ record }) => record.wave?.length ?? 0))",
+    becomes: "Math.max(...release.activeKinds.map(({ state }) => state.wave?.length ?? 0))",
     also: overlooksProofs,
     breaks: "a bad revision has one instance down at a time",
     history: { ...deletesFirstWave, isAlone },
@@ -166,7 +166,7 @@ const faults: readonly Fault[] = [
   {
     name: "an instance does not wait for the one that it nests",
     file: "kinds/src/release/decide/waves.ts",
-    text: "lagging.map(findNext)",
+    text: "lagging.map(nextInTree)",
     becomes: "lagging.map((some) => some.slice(0, 1))",
     breaks: "inner instances go first",
     history: { timing: 1, steps: [nestsVault, ["release both kinds", { isInnerFirst: true, gapMs: 0 }, 0]] },
@@ -455,7 +455,7 @@ describe.runIf(process.env.SLIPWAY_LONG)("the simulation finds a planted fault:"
 
   test("and shrinks its history to the steps that it needs", async () => {
     const faulty = await loadSimulation(overlooksProofs, {
-      file: "kinds/src/release/decide/wave-size.ts",
+      file: "kinds/src/release/decide/waves.ts",
       text: "maxWave), 1)",
       becomes: "maxWave), 2)",
     });

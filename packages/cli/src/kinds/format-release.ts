@@ -1,7 +1,7 @@
 /** The text of `slipway kinds status KIND`. */
 
 import { countInstances, printable } from "@slipway/kinds/operations";
-import { type ReleaseView, type TreeRow, treeStandings } from "@slipway/kinds/release";
+import { type ReleaseView, type TreeRow, treeVerdicts } from "@slipway/kinds/release";
 import { fitColumns } from "../output/fit-columns.ts";
 import { formatTerminations } from "../output/terminations.ts";
 import { alignColumns } from "../plan/print-plan.ts";
@@ -55,7 +55,7 @@ function factsOf({ kinds, phase, gate, message, next, isPaused, trees, others }:
 }
 
 function countTrees(trees: readonly TreeRow[]): string {
-  const counts = treeStandings.map((word) => [trees.filter(({ standing }) => standing === word).length, word]);
+  const counts = treeVerdicts.map((word) => [trees.filter(({ standing }) => standing === word).length, word]);
   return counts.flatMap(([count, word]) => (count === 0 ? [] : `${count} ${word}`)).join(", ");
 }
 

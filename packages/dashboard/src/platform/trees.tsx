@@ -1,4 +1,4 @@
-import { type TreeRow, treeStandings } from "@slipway/kinds/release";
+import { type TreeRow, treeVerdicts } from "@slipway/kinds/release";
 import { useState } from "preact/hooks";
 import { linkToKey } from "../instances/failures.tsx";
 import { Badge, Chip, counted, Search, Section, type State } from "../shell/parts.tsx";
@@ -23,7 +23,7 @@ export function Trees({ trees, namespace }: { trees: readonly TreeRow[]; namespa
   const [chosen, setChosen] = useState<Standing>();
   const [search, setSearch] = useState("");
   const [limit, setLimit] = useState(pageSize);
-  const counts = treeStandings
+  const counts = treeVerdicts
     .map((word) => [word, trees.filter(({ standing }) => standing === word).length] as const)
     .filter(([word, count]) => count > 0 || word === chosen);
   const matching = trees.filter(

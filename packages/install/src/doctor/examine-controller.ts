@@ -17,9 +17,10 @@ import {
   findUnpublishedKinds,
   isHeld,
   printable,
-  readKindStatus,
+  readServedInstances,
   stateOf,
 } from "@slipway/kinds/operations";
+import { groupFailures } from "@slipway/kinds/release";
 import { formatReference, type KubeClient, type KubernetesObject, objectsAt, textAt, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { storedFindingsOf } from "@slipway/objects/facts";
@@ -105,7 +106,8 @@ async function checkInstances(definition: KindDefinition, client: KubeClient): P
   const name = printable(definition.metadata.name ?? "");
   const remedy = `To see why: slipway kinds status ${name}`;
   try {
-    const { instances, failures } = await readKindStatus(definition, client);
+    const instances = await readServedInstances(definition, client);
+    const failures = groupFailures(definition.spec.kind, instances);
     const stalled = failures.filter(({ isStalled }) => isStalled);
     // An instance that somebody has deleted is not down.
     const waiting = failures.filter(({ isStalled, reason }) => !isStalled && reason !== "Deleting");
@@ -114,9 +116,9 @@ async function checkInstances(definition: KindDefinition, client: KubeClient): P
       if (first === undefined) return [];
       const count = groups.flatMap((group) => group.instances).length;
       const example = printable(`${first.instances[0]} (${first.reason})`);
-      return warning(`${name}: ${count} of ${countInstances(instances.total)} ${state}, such as ${example}`, remedy);
+      return warning(`${name}: ${count} of ${countInstances(instances.length)} ${state}, such as ${example}`, remedy);
     });
-    return instances.total === 0 ? down : [...down, ...(await checkConditions(definition, client))];
+    return instances.length === 0 ? down : [...down, ...(await checkConditions(definition, client))];
   } catch (cause) {
     if (!hasReason(cause, "Forbidden")) throw cause;
     return [

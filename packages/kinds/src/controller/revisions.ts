@@ -9,7 +9,7 @@ import { isSameCode } from "../definition/packed-code.ts";
 import { keptRevisions, type Revision } from "../definition/revision.ts";
 import { capabilitiesFor } from "../instances/render/revision-capabilities.ts";
 import { readRevision, revisionNumberOf } from "../operations/read-revisions.ts";
-import { assignmentOf, type KindRevisions } from "../release/decide/assignment.ts";
+import { assignmentOf, type KindRevisions } from "../release/stored/revisions.ts";
 
 /** The stored revisions of a definition, the newest last. */
 export function storedRevisions(definitionName: string, cluster: CachedClient): readonly KubernetesObject[] {

@@ -23,11 +23,8 @@ export interface RolloutStatus extends JsonObject, RolloutDecisions, RolloutProg
   readonly release?: ReleaseRecord | undefined;
 }
 
-/** The scheduler's memory of a kind's latest revision. It lacks what a status says only to people, so no decision can rest on that. */
-export type RevisionRecord = RolloutDecisions & RolloutProgress & { readonly release: ReleaseRecord };
-
 /** What people have decided about the latest revision. */
-type RolloutDecisions = {
+export type RolloutDecisions = {
   /** The stages that `slipway kinds approve` has opened, each by its selector, or `*` if it has none. `STAGE for REVISION` covers a linked kind. */
   readonly approved?: readonly string[] | undefined;
   /** Whether `slipway kinds approve --now` has lifted waits and windows. */
@@ -41,7 +38,7 @@ type RolloutDecisions = {
 };
 
 /** What the scheduler remembers about the latest revision. */
-type RolloutProgress = {
+export type RolloutProgress = {
   readonly revision: string;
   /** Whether all instances that will move have been rendered with the new code. */
   readonly isChecked?: boolean | undefined;
@@ -97,7 +94,7 @@ export type RolloutReport = {
 interface StageCounts extends JsonObject {
   readonly instances: number;
   readonly updated: number;
-  /** The stages may be those of another kind. Earlier releases of Slipway left these two out for a kind alone. */
+  /** The stages may be those of another kind. Versions before 0.3 left these two out for a kind alone. */
   readonly title?: string | undefined;
   readonly needsApproval?: boolean | undefined;
 }

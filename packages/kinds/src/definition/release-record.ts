@@ -7,9 +7,9 @@ export const releaseRecordFormat = 2;
 
 export type ReleaseRecord = {
   readonly format: number;
-  /** The members: the revisions that went out together, and are still the latest of their kinds. */
+  /** The revisions that went out together, and are still the latest of their kinds. */
   readonly revisions: readonly string[];
-  /** Whether the stable revision was published again. It has not gone out with the other members. */
+  /** Whether the stable revision was published again. It has not gone out with the other revisions. */
   readonly isReturn?: boolean | undefined;
   /** The revisions with which the stable one went out, once `revisions` no longer says so. An undo goes by them. */
   readonly stableWith?: readonly string[] | undefined;
@@ -31,7 +31,7 @@ export type ReleaseRecord = {
   readonly follows?: readonly string[] | undefined;
   /** The withdrawn revisions of other kinds that halt this one until `resume`. */
   readonly undone?: readonly string[] | undefined;
-  /** Those that it goes on without, because they were withdrawn before it came, or `resume` has said so. */
+  /** The withdrawn revisions that this one goes on without, because they were withdrawn before it came, or `resume` has said so. */
   readonly without?: readonly string[] | undefined;
   /** The revisions of the nested kinds with which the check has failed. */
   readonly rejectedWith?: readonly string[] | undefined;
@@ -47,7 +47,7 @@ export type ReleaseRecord = {
 
   readonly turn?: Turn | undefined;
   /** The trees that have got the revision because another release had broken them. */
-  readonly mends?: readonly Mend[] | undefined;
+  readonly mends?: readonly PossibleFix[] | undefined;
   /** The instances in the trees that any kind of the release has skipped. */
   readonly skipped?: readonly string[] | undefined;
   /** For each completed revision of another kind that is in use, the revision of this kind that was last stable beside it. */
@@ -72,7 +72,7 @@ export type Turn = {
   readonly sinceMs?: number | undefined;
 };
 
-type Mend = {
+type PossibleFix = {
   /** The uid and the generation of the tree's root. */
   readonly root: string;
   /** The kind whose revision has broken the tree. */

@@ -11,9 +11,6 @@ export interface Right {
   readonly scope?: "Cluster" | undefined;
 }
 
-/** Ends the message of a definition whose code is not accepted until an entry is back. */
-export const codeWaits = "New code waits until then.";
-
 export function rightsOf({ creates, clusterCreates, reads, fixedReads, clusterReads }: Rights): Rights {
   return { creates, clusterCreates, reads, fixedReads, clusterReads };
 }

@@ -3,7 +3,7 @@ import { abortScope } from "@slipway/objects/cluster";
 import { statusOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import type { RolloutInstance } from "../release/stored/instance.ts";
-import { offeredActions, type RolloutAction } from "../release/view/gate-status.ts";
+import { offeredActions, type RolloutAction } from "../release/view/offers.ts";
 import { approveKind, pauseKind } from "./approve-and-pause.ts";
 import { approveRollout, pauseRollout, resumeRollout, undoRollout } from "./change-rollout.ts";
 import { changeDefinition, findRelease } from "./find-definition.ts";

@@ -2,15 +2,15 @@
 import { SlipwayError } from "@slipway/objects";
 import { isLatestWithdrawn, statusOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
-import { lastCompleted } from "../release/decide/assignment.ts";
 import { releaseOf } from "../release/decide/grouping.ts";
 import { nameOf, nestedKinds } from "../release/stored/links.ts";
-import { nextApproval } from "../release/view/gate-status.ts";
+import { lastCompleted } from "../release/stored/revisions.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { type Approval, approveRollout, pauseRollout } from "./change-rollout.ts";
 import { whenSeen } from "./definitions.ts";
 import { changeDefinition, findRelease, type Scope } from "./find-definition.ts";
 import { followRollout } from "./follow-rollout.ts";
+import { nextApproval } from "./next-approval.ts";
 import type { RolloutChange } from "./undo-and-resume.ts";
 import { originOf } from "./write-decision.ts";
 
@@ -36,11 +36,11 @@ export async function approveKind(
   }
   // A tree that waits for its window gets all the stable revisions that it lacks.
   const late = covered.some(isStable) ? linked.filter((each) => isOpen(each) && isStable(each)) : [];
-  const hurried = [...new Set([...covered.flatMap((each) => releaseOf(each, linked)), ...late])];
+  const approvedNow = [...new Set([...covered.flatMap((each) => releaseOf(each, linked)), ...late])];
   const [stages, origin] = [new Map<KindDefinition, string>(), originOf(options)];
   for (const kind of declaring.includes(definition) ? declaring : [...declaring, definition]) {
     const below = covered.filter((each) => each === kind || nestedKinds(kind, linked).includes(each));
-    const scope = linked.length === 1 ? undefined : { covered: below, hurried };
+    const scope = linked.length === 1 ? undefined : { covered: below, approvedNow };
     const approval = {
       revision: scope ? undefined : (revision ?? statusOf(kind).revision),
       now: now && kind === definition,

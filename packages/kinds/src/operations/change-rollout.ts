@@ -16,20 +16,15 @@ import { newEntry } from "../definition/history.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { listSome, parseKey } from "../definition/names.ts";
 import { rolloutRecordOf } from "../definition/rollout-record.ts";
-import { lastCompleted } from "../release/decide/assignment.ts";
 import { withdrawnAfterUndo } from "../release/decide/return.ts";
-import { haste, withApproval } from "../release/stored/approvals.ts";
+import { nowFlag, withApproval } from "../release/stored/approvals.ts";
 import type { RolloutInstance } from "../release/stored/instance.ts";
-import {
-  afterResume,
-  awaitsProof,
-  commandTargetOf,
-  latestStatusOf,
-  resumableRollout,
-  withdrawnMessage,
-} from "../release/stored/rollout-status.ts";
-import { nextApproval } from "../release/view/gate-status.ts";
-import { kindPhaseOf } from "../release/view/kind-status.ts";
+import { kindPhaseOf } from "../release/stored/report.ts";
+import { afterResume, awaitsProof, resumableRollout } from "../release/stored/resume.ts";
+import { lastCompleted } from "../release/stored/revisions.ts";
+import { latestStatusOf } from "../release/stored/rollout-status.ts";
+import { commandTargetOf, withdrawnMessage } from "../release/view/words.ts";
+import { nextApproval } from "./next-approval.ts";
 import { type DecisionOptions, fieldManager, writeRollout, writeWithdrawn } from "./write-decision.ts";
 
 /**
@@ -85,26 +80,8 @@ export async function resumeRollout(
 ): Promise<void> {
   const withdrawn = withdrawnOf(definition);
   const present = resumableRollout(definition, skip);
-  if (present === undefined) {
-    const { gate } = statusOf(definition).rollout ?? {};
-    throw new SlipwayError(
-      `${describe(definition)}: no rollout is stopped or withdrawn${gate ? `; ${gate.message}` : "."}`,
-      { code: "USAGE" },
-    );
-  }
-  const { revision, waitsFor } = present;
-  const waitsOn = (present.paused ?? present.stopped ?? present.gate) !== undefined;
-  const inner = !waitsOn && waitsFor && (await client.get({ ...refOf(definition), name: waitsFor }, { signal }));
-  if (
-    inner &&
-    skip.length === 0 &&
-    !withdrawn.includes(revision) &&
-    !["Withdrawn", "Complete"].includes(kindPhaseOf(inner as KindDefinition))
-  ) {
-    const isNested = textsAt(definition, "spec", "creates").includes(inner.metadata.name ?? "");
-    const fact = `its rollout waits for that of the ${isNested ? "nested" : "linked"} kind ${textAt(inner, "spec", "kind")}`;
-    throw new SlipwayError(`${describe(definition)}: ${fact}. Fix, resume or undo that first.`, { code: "USAGE" });
-  }
+  if (present === undefined) refuse(definition, await whyNotResumable(definition, client, signal));
+  const { revision } = present;
   const rollout = afterResume(present, skip, awaitsProof(definition));
   const entry = origin && newEntry("resumed", [revision], origin, skip.length > 0 ? `without ${listSome(skip)}` : "");
   const others = withdrawn.filter((name) => name !== revision);
@@ -121,6 +98,18 @@ export async function resumeRollout(
   if (isWithdrawn) await client.patch(refOf(definition), release, { fieldManager, signal });
 }
 
+async function whyNotResumable(
+  definition: KubernetesObject,
+  client: KubeClient,
+  signal?: AbortSignal,
+): Promise<string> {
+  const { gate, waitsFor } = statusOf(definition).rollout ?? {};
+  const other = !gate && waitsFor && (await client.get({ ...refOf(definition), name: waitsFor }, { signal }));
+  if (!other) return `no rollout is stopped or withdrawn${gate ? `; ${gate.message}` : "."}`;
+  const relation = textsAt(definition, "spec", "creates").includes(waitsFor) ? "nested" : "linked";
+  return `its rollout waits for that of the ${relation} kind ${textAt(other, "spec", "kind")}. Fix, resume or undo that first.`;
+}
+
 export interface Approval {
   /** The revision that the user has looked at. @default the latest */
   readonly revision?: string | undefined;
@@ -128,10 +117,10 @@ export interface Approval {
   readonly now?: boolean | undefined;
 }
 
-/** For a kind that is linked to others: the definitions whose revisions get the approval, and those that `now` hurries. */
+/** For a kind that is linked to others: the definitions whose revisions get the approval, and those whose waits `now` lifts. */
 interface ApprovalScope {
   readonly covered: readonly KindDefinition[];
-  readonly hurried: readonly KindDefinition[];
+  readonly approvedNow: readonly KindDefinition[];
 }
 
 /**
@@ -164,7 +153,7 @@ export async function approveRollout(
   let status = latestStatusOf(definition);
   for (const [index, stage] of stages.entries())
     if (stage) status = withApproval(status, stage.id, revisionsOf(covered.slice(index, index + 1)));
-  if (now) status = withApproval(status, haste, revisionsOf(scope?.hurried ?? []));
+  if (now) status = withApproval(status, nowFlag, revisionsOf(scope?.approvedNow ?? []));
   const passed = new Set([...stages.flatMap((stage) => stage?.title ?? []), ...(now ? ["no waits or windows"] : [])]);
   const revisions = covered.flatMap((each, index) => (now || stages[index] ? textAt(each, "status", "revision") : []));
   const isNew = !jsonEquals(status, latestStatusOf(definition));

@@ -1,7 +1,7 @@
 import type { KubeClient, ObjectRef } from "@slipway/objects";
 import { parseKey } from "../definition/names.ts";
-import { isUnproven } from "../release/decide/revision-change.ts";
-import { resultOf, verifiersOf } from "../release/decide/verification-results.ts";
+import { resultAfterMove, verificationsIn } from "../release/decide/verification-results.ts";
+import { isUnproven } from "../release/stored/revisions.ts";
 import { findRelease } from "./find-definition.ts";
 import { readMembers } from "./read-linked.ts";
 
@@ -27,8 +27,8 @@ export async function readFailedVerifications(
   );
   const trees = new Set(moved.map(({ tree }) => tree));
   return [...trees]
-    .flatMap(verifiersOf)
-    .filter(resultOf)
+    .flatMap(verificationsIn)
+    .filter(resultAfterMove)
     .flatMap(({ member, name, before, after }) => {
       const { group, version, kind } = member.kind.definition.spec;
       const instance = { group, version, kind, ...parseKey(member.instance.key) };

@@ -4,10 +4,10 @@ import { refOf } from "@slipway/objects/cluster";
 import { statusOf, withdrawnOf } from "../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind, progressDeadlineSecondsOf } from "../definition/kind-definition.ts";
 import { countInstances, listSome } from "../definition/names.ts";
-import { describeReturn } from "../release/decide/return.ts";
-import type { RevisionHistory } from "../release/decide/revision-change.ts";
+import { returnProgressOf } from "../release/decide/return.ts";
 import { isPaused, type RolloutInstance, rolloutInstanceOf } from "../release/stored/instance.ts";
 import { linkedWith, nameOf } from "../release/stored/links.ts";
+import type { RevisionHistory } from "../release/stored/revisions.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { instanceKindOf, isKindDefinition, listInstances } from "./definitions.ts";
 import { readMembers, unlessUnreadable } from "./read-linked.ts";
@@ -106,7 +106,7 @@ export async function followReturn(
     kept = all.flatMap((each) =>
       storedFindingsOf(each).filter(({ reason }) => reason === "ReplicasKept" && returning.has(keyOf(each))),
     );
-    const progress = describeReturn(history, all.filter((each) => !isLeft(each)).map(rolloutInstanceOf), returning);
+    const progress = returnProgressOf(history, all.filter((each) => !isLeft(each)).map(rolloutInstanceOf), returning);
     returning = progress.returning;
     pending = progress.pending.flatMap((key) => instances.get(key) ?? []);
     return progress.hasEnded || undefined;

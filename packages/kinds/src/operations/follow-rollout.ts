@@ -5,9 +5,9 @@ import { type DefinitionStatus, type RolloutGate, statusOf, withdrawnOf } from "
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { parseKey } from "../definition/names.ts";
 import { regressionOf } from "../record/failing-conditions.ts";
-import { lastCompleted } from "../release/decide/assignment.ts";
 import { stateOf } from "../release/stored/report.ts";
-import { commandTargetOf } from "../release/stored/rollout-status.ts";
+import { lastCompleted } from "../release/stored/revisions.ts";
+import { commandTargetOf } from "../release/view/words.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { watchDefinition, whenSeen } from "./definitions.ts";
 

@@ -23,7 +23,7 @@ export { type FailedVerification, readFailedVerifications } from "./failed-verif
 export { findDefinition, findRelease } from "./find-definition.ts";
 export { prepareReturn } from "./follow-return.ts";
 export { followRollout } from "./follow-rollout.ts";
-export { readKind, readKindStatus, readKinds } from "./read-kinds.ts";
+export { readKind, readKinds, readServedInstances } from "./read-kinds.ts";
 export { readRelease } from "./read-release.ts";
 export { recordPublication } from "./record-publication.ts";
 export { releaseAccounts } from "./release-accounts.ts";

@@ -1,62 +1,61 @@
-/** Reads what `slipway kinds status` and `slipway doctor` show. */
-import { hasReason } from "@slipway/controller";
-import { controllerRevisions } from "@slipway/controller/kinds";
-import { type KubeClient, type KubernetesObject, numberAt } from "@slipway/objects";
+import type { KubeClient, KubernetesObject } from "@slipway/objects";
 import { statusOf } from "../definition/definition-status.ts";
-import { hashOf } from "../definition/hash.ts";
-import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../definition/kind-definition.ts";
-import { kindLabel } from "../definition/names.ts";
+import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
+import { schedule } from "../release/decide/schedule.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "../release/stored/instance.ts";
+import type { KindFacts } from "../release/stored/kind.ts";
+import { linkKinds, nameOf } from "../release/stored/links.ts";
 import { type KindStatus, kindStatusOf } from "../release/view/kind-status.ts";
 import { assertKindsServed } from "./await-controller.ts";
 import { findRelease } from "./find-definition.ts";
-import { readMembers } from "./read-linked.ts";
+import { unlessUnreadable } from "./read-linked.ts";
+import { readStoredRevisions } from "./read-revisions.ts";
 
 /** Every kind, without the revisions that nothing uses. */
 export async function readKinds(client: KubeClient, signal: AbortSignal): Promise<readonly KindStatus[]> {
   await assertKindsServed(client, signal);
   const definitions = (await client.list(kindDefinitionKind, { signal })).items as readonly KindDefinition[];
   const kinds: KindStatus[] = [];
-  for (const definition of definitions) kinds.push(await readKindStatus(definition, client, signal));
-  return kinds;
+  for (const linked of linkKinds(definitions)) kinds.push(...(await readStatuses(linked, linked, client, signal)));
+  return definitions.flatMap((each) => kinds.filter(({ name }) => name === nameOf(each)));
 }
 
 export async function readKind(name: string, client: KubeClient, signal: AbortSignal): Promise<KindStatus> {
   const { definition, linked } = await findRelease(name, {}, client, signal);
-  const labelSelector = `${kindLabel}=${hashOf(definition.metadata.name ?? "")}`;
   // Revisions hold code, so somebody on call may not be allowed to read them.
-  const { items } = await client
-    .list(controllerRevisions, { namespace: kindsNamespace, labelSelector, signal })
-    .catch((error: unknown) => (hasReason(error, "Forbidden") ? { items: [] } : Promise.reject(error)));
-  if (linked.length === 1) return readKindStatus(definition, client, signal, items);
-  const own = (await readMembers(linked, client, signal))
-    .filter(({ kind }) => kind.definition === definition)
-    .map(({ instance, leftOut }) => {
-      const isHeld = leftOut === "held" || leftOut === "skipped";
-      return { ...instance, isHeld, isActive: instance.isActive && (isHeld || leftOut === undefined) };
-    });
-  return readKindStatus(definition, client, signal, items, own);
+  const revisions = await readStoredRevisions(nameOf(definition), { client, signal }).catch(unlessUnreadable);
+  const [status] = await readStatuses([definition], linked, client, signal, revisions);
+  return status as KindStatus; // the definition is among the linked ones
 }
 
-export async function readKindStatus(
-  definition: KindDefinition,
+/** Runs the scheduler on some linked kinds. The user has to be allowed to list the instances of the `wanted` ones only. */
+async function readStatuses(
+  wanted: readonly KindDefinition[],
+  linked: readonly KindDefinition[],
   client: KubeClient,
-  signal?: AbortSignal,
+  signal: AbortSignal,
   revisions: readonly KubernetesObject[] = [],
-  instances: readonly RolloutInstance[] = [],
-): Promise<KindStatus> {
-  const stored = revisions
-    .toSorted((a, b) => (numberAt(a, "revision") ?? 0) - (numberAt(b, "revision") ?? 0))
-    .map(({ metadata }) => ({ name: metadata.name ?? "", created: metadata.creationTimestamp }));
-  const own = instances.length > 0 ? instances : await readServedInstances(definition, client, signal);
-  return kindStatusOf(definition, own, stored);
+): Promise<readonly KindStatus[]> {
+  const facts: KindFacts[] = [];
+  for (const definition of linked) {
+    const reading = readServedInstances(definition, client, signal);
+    const instances = await (wanted.includes(definition) ? reading : reading.catch(unlessUnreadable));
+    facts.push({ definition, instances: instances ?? [] });
+  }
+  const stored = revisions.map(({ metadata }) => ({ name: metadata.name ?? "", created: metadata.creationTimestamp }));
+  // Neither the waves nor who is left out depend on the time.
+  return schedule(facts, { nowMs: 0 }).flatMap((scheduled) =>
+    scheduled.release.kinds
+      .filter(({ definition }) => wanted.includes(definition))
+      .map((kind) => kindStatusOf(kind, scheduled, stored)),
+  );
 }
 
-/** A refused definition may name a version that is not served. */
+/** Lists a kind's instances in the version that the cluster serves, because a refused definition may name another. */
 export async function readServedInstances(
   definition: KindDefinition,
   client: KubeClient,
-  signal: AbortSignal | undefined,
+  signal?: AbortSignal,
 ): Promise<readonly RolloutInstance[]> {
   const { group, kind } = definition.spec;
   if (statusOf(definition).revision === undefined) return [];

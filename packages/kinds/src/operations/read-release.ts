@@ -6,9 +6,9 @@ import type { KindDefinition } from "../definition/kind-definition.ts";
 import { schedule } from "../release/decide/schedule.ts";
 import type { KindFacts } from "../release/stored/kind.ts";
 import { nameOf } from "../release/stored/links.ts";
+import { kindPhaseOf } from "../release/stored/report.ts";
 import { chooseRelease } from "../release/view/choose-release.ts";
 import { describeRelease } from "../release/view/describe-release.ts";
-import { kindPhaseOf } from "../release/view/kind-status.ts";
 import { offersFor } from "../release/view/offers.ts";
 import type { ReleaseReading } from "../release/view/release-view.ts";
 import { findRelease } from "./find-definition.ts";
@@ -34,11 +34,11 @@ export async function readRelease(
   const listed = await client.listMetadata(namespaces, { signal }).catch(unlessUnreadable);
   const byName = new Map(listed?.items.map(({ metadata }) => [metadata.name, metadata]));
   const all = schedule(facts, { nowMs: now.getTime(), findNamespace: (each) => byName.get(each) });
-  const members = chooseRelease(named, linked);
-  const view = describeRelease(members.map(nameOf), all, listed !== undefined);
+  const kinds = chooseRelease(named, linked);
+  const view = describeRelease(kinds.map(nameOf), all, listed !== undefined);
   return {
     view,
-    offers: offersFor(members.find((each) => nameOf(each) === view.lead.definition) ?? named, members),
+    offers: offersFor(kinds.find((each) => nameOf(each) === view.lead.definition) ?? named, kinds),
     unreadable: linked.flatMap(({ spec }, index) => (lists[index] === undefined ? spec.kind : [])),
   };
 }

@@ -5,14 +5,14 @@ import { remedy } from "@slipway/objects/facts";
 import { isLatestWithdrawn, statusOf, withdrawnOf } from "../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
-import { codeWaits } from "../definition/rights.ts";
-import { lastCompleted } from "../release/decide/assignment.ts";
 import { releaseOf } from "../release/decide/grouping.ts";
-import { withdrawnAfterUndo } from "../release/decide/return.ts";
+import { canUndo, hasEarlierRevision, withdrawnAfterUndo } from "../release/decide/return.ts";
 import { rolloutInstanceOf } from "../release/stored/instance.ts";
 import { linkedWith, nameOf } from "../release/stored/links.ts";
 import { stateOf } from "../release/stored/report.ts";
-import { firstReleaseOf, latestStatusOf, resumableRollout } from "../release/stored/rollout-status.ts";
+import { isHaltedBy, resumableRollout } from "../release/stored/resume.ts";
+import { lastCompleted } from "../release/stored/revisions.ts";
+import { firstReleaseOf, latestStatusOf } from "../release/stored/rollout-status.ts";
 import type { WaitOptions } from "./await-controller.ts";
 import { refuseUndo, resumeRollout, undoRollout } from "./change-rollout.ts";
 import { isKindDefinition, listInstances } from "./definitions.ts";
@@ -20,6 +20,7 @@ import { changeDefinition, findRelease, type Scope } from "./find-definition.ts"
 import { followAncestors, followReturn, revisionNameOf } from "./follow-return.ts";
 import { followRollout, hasSameCode } from "./follow-rollout.ts";
 import { readMembers, unlessUnreadable } from "./read-linked.ts";
+import { findRevision } from "./read-revisions.ts";
 import { originOf } from "./write-decision.ts";
 
 export interface RolloutChange {
@@ -67,30 +68,31 @@ export async function findUndone(
   { client, signal }: Pick<WaitOptions, "client" | "signal">,
 ): Promise<UndoScope> {
   const { definition, linked, release } = await findRelease(name, scope, client, signal);
-  const undone = release.filter(hasEarlier);
+  const undone = release.filter(hasEarlierRevision);
   if (undone.length === 0) refuseUndo(definition);
-  assertAccepted(definition);
+  await assertAccepted(definition, { client, signal });
   if (scope.release)
     assertWhole(
       definition,
       linked.filter((each) => !release.includes(each)),
     );
   const spared = releaseOf(definition, linked)
-    .filter((each) => !undone.includes(each) && !isLatestWithdrawn(each) && hasEarlier(each))
+    .filter((each) => !undone.includes(each) && canUndo(each))
     .map(({ spec }) => spec.kind);
   return { undone, linked, spared };
 }
 
 /** Code that waits for a dropped right is no revision yet, so an undo would withdraw the completed one before it. */
-function assertAccepted(definition: KindDefinition): void {
+async function assertAccepted(
+  definition: KindDefinition,
+  access: Pick<WaitOptions, "client" | "signal">,
+): Promise<void> {
   const [{ reason, message }, revision] = [stateOf(definition), revisionNameOf(definition)];
-  if (reason !== "NotAllowed" || !message.endsWith(codeWaits) || lastCompleted(definition) !== revision) return;
+  if (reason !== "NotAllowed" || lastCompleted(definition) !== revision) return;
+  const published = await findRevision(definition, definition, access);
+  if (statusOf(definition).completedRevisions?.includes(published.name)) return;
   const fact = `its new code has reached no instance, so an undo would withdraw the completed revision ${revision}`;
   throw new SlipwayError(`KindDefinition/${nameOf(definition)}: ${fact}. ${message}`, { code: "USAGE" });
-}
-
-function hasEarlier(definition: KindDefinition): boolean {
-  return lastCompleted(definition, [...withdrawnOf(definition), revisionNameOf(definition)]) !== undefined;
 }
 
 /** For a rollback to these objects that has not worked: the commands that would still take back the code of its kinds. */
@@ -107,7 +109,7 @@ export async function findUndoCommands(
     wanted.length === 0 ? undefined : await client.list(kindDefinitionKind, { signal }).catch(unlessUnreadable);
   const all = (listed?.items ?? []).filter(isKindDefinition);
   const ahead = all
-    .filter((each) => hasEarlier(each) && !isLatestWithdrawn(each))
+    .filter(canUndo)
     .filter((each) => wanted.some((other) => nameOf(other) === nameOf(each) && !hasSameCode(other.spec, each.spec)));
   const targets = ahead.map((each) => {
     const release = releaseOf(each, linkedWith(each, all));
@@ -165,13 +167,13 @@ export async function resumeKind(
   const { definition, linked, release } = await findRelease(name, scope, client, signal);
   const kinds = release.filter((each) => isLatestWithdrawn(definition) || !isLatestWithdrawn(each));
   const skips = await assignSkips(skip, scope.release ? linked : kinds, options);
-  const standing = kinds.filter((each) => resumableRollout(each, skips.get(each) ?? []) !== undefined);
-  // A kind that another's stop has halted goes on with that one.
+  const resumable = kinds.filter((each) => resumableRollout(each, skips.get(each) ?? []) !== undefined);
+  // A kind that another's undo has halted goes on with that one.
   const isLed = (each: KindDefinition): boolean =>
     !skips.get(each)?.length &&
     statusOf(each).rollout?.paused === undefined &&
-    standing.some((other) => nameOf(other) === statusOf(each).rollout?.waitsFor);
-  const resumed = standing.length === 0 ? [definition] : standing.filter((each) => !isLed(each));
+    resumable.some((other) => isHaltedBy(each, other));
+  const resumed = resumable.length === 0 ? [definition] : resumable.filter((each) => !isLed(each));
   for (const each of resumed)
     await changeDefinition(nameOf(each), client, signal, (found) =>
       resumeRollout(found, client, { skip: skips.get(each), signal, origin: originOf(options) }),
@@ -194,7 +196,7 @@ async function assignSkips(
   const members = skip.flatMap((key) => {
     const named = all.find(({ instance }) => instance.key === key);
     // The skip is stored on the kind that has stopped, so that its next revision lets the whole tree catch up.
-    const stopped = named?.tree.filter(({ kind }) => kind.record.stopped !== undefined) ?? [];
+    const stopped = named?.tree.filter(({ kind }) => kind.state.stopped !== undefined) ?? [];
     if (named !== undefined) return stopped.length > 0 ? stopped : named.tree;
     const known = listSome([...new Set(all.map(({ instance }) => instance.key))], ", ", 5) || "none";
     const fact = `there is no such ${kinds.map(({ spec }) => spec.kind).join(" or ")}. The instances are: ${known}.`;

@@ -11,7 +11,7 @@ import {
   type Origin,
   undoneAnnotation,
 } from "../definition/history.ts";
-import { withOutdatedGate } from "../release/view/gate-status.ts";
+import { withOutdatedGate } from "../release/stored/rollout-status.ts";
 import type { WaitOptions } from "./await-controller.ts";
 
 export const fieldManager = "slipway-kinds";

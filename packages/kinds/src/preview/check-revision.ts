@@ -2,15 +2,15 @@ import { textAt } from "@slipway/objects";
 import type { Revision } from "../definition/revision.ts";
 import type { InstanceController } from "../instances/instance-controller.ts";
 import { briefFaultMs } from "../instances/timing.ts";
-import type { KindRevisions } from "../release/decide/assignment.ts";
 import type { Effects } from "../release/stored/kind.ts";
+import type { KindRevisions } from "../release/stored/revisions.ts";
 import type { CheckFailure } from "../release/view/describe-rejection.ts";
 import type { FindNested } from "./instances/preview.ts";
 import { previewInstances } from "./instances/preview-instances.ts";
 
 const patienceMs = { outage: 120_000, authorization: briefFaultMs } as const;
 
-export interface CheckOccasion {
+export interface CheckContext {
   /** Ends the check early. Its result is then never stored, because the definition has changed. */
   readonly isObsolete: () => boolean;
   readonly findNested: FindNested;
@@ -32,7 +32,7 @@ export async function checkRevision(
   { revisions, stable }: KindRevisions,
   keys: readonly string[],
   controller: InstanceController,
-  { isObsolete, findNested }: CheckOccasion,
+  { isObsolete, findNested }: CheckContext,
 ): Promise<CheckResult> {
   // An instance whose render fails today has nothing to lose, and each of its renders may run into the time limit.
   const rendering = controller.kind.instances

@@ -1,8 +1,12 @@
 import type { KubernetesObject } from "@slipway/objects";
 import type { KindDefinition } from "../definition/kind-definition.ts";
-import { type Assignment, revisionFor } from "../release/decide/assignment.ts";
+import { revisionFor } from "../release/decide/assignment.ts";
+import { lagsBelowMovingParent } from "../release/decide/trees.ts";
 import { rolloutInstanceOf } from "../release/stored/instance.ts";
-import { isLagging, rolloutOf } from "../release/stored/rollout-status.ts";
+import type { Kind } from "../release/stored/kind.ts";
+import { kindsOf } from "../release/stored/kind.ts";
+import type { Assignment } from "../release/stored/revisions.ts";
+import { latestStatusOf } from "../release/stored/rollout-status.ts";
 
 /**
  * The revision that a nested instance runs when its parent takes a new one. Inner instances move first.
@@ -15,9 +19,8 @@ export function upcomingRevisionOf(
   assignment: Assignment,
   stored: readonly string[],
 ): string {
-  const rollout = rolloutOf(definition, [], assignment.stable);
-  const isComing = !rollout.isWithdrawn && rollout.status.stopped?.reason !== "RevisionRejected";
-  return isComing && isLagging(rolloutInstanceOf(instance), rollout)
-    ? rollout.status.revision
-    : revisionFor(instance, assignment, stored);
+  const [kind] = kindsOf([{ definition, instances: [], stable: assignment.stable }]) as [Kind]; // one for each definition
+  const isRejected = latestStatusOf(definition).stopped?.reason === "RevisionRejected";
+  const moves = !isRejected && lagsBelowMovingParent({ kind, instance: rolloutInstanceOf(instance) });
+  return moves ? kind.latest : revisionFor(instance, assignment, stored);
 }

@@ -2,12 +2,12 @@
 
 export { statusOf, withdrawnOf } from "../definition/definition-status.ts";
 export type { KindDefinition } from "../definition/kind-definition.ts";
-export { lastCompleted } from "./decide/assignment.ts";
 export { type ReleaseStanding, standingInRelease } from "./decide/next-cluster.ts";
+export { treeVerdicts } from "./decide/verdict.ts";
 export { type RolloutInstance, rolloutInstanceOf } from "./stored/instance.ts";
-export { stateOf } from "./stored/report.ts";
+export { kindPhaseOf, type RevisionState, revisionStateOf, stateOf } from "./stored/report.ts";
+export { lastCompleted } from "./stored/revisions.ts";
 export { type FailureGroup, groupFailures } from "./view/failure-groups.ts";
 export { describeActor, describeCommit, type HistoryRow, historyRowsOf } from "./view/history-rows.ts";
-export { kindPhaseOf, type RevisionState, revisionStateOf } from "./view/kind-status.ts";
 export type { Offer } from "./view/offers.ts";
-export { type ReleaseReading, type ReleaseView, type TreeRow, treeStandings } from "./view/release-view.ts";
+export type { ReleaseReading, ReleaseView, TreeRow } from "./view/release-view.ts";

@@ -2,10 +2,12 @@
 
 import { type RolloutStatus, statusOf } from "../definition/definition-status.ts";
 import type { ReconcileOutcome } from "../definition/outcome.ts";
-import { nextRecord } from "./decide/next-state.ts";
+import { nextState } from "./decide/next-state.ts";
 import type { Scheduled } from "./decide/schedule.ts";
 import type { Kind } from "./stored/kind.ts";
+import { formatState } from "./stored/release-state.ts";
 import { reportOf } from "./view/report.ts";
+import { describeStop } from "./view/stops.ts";
 
 export interface KindWrite {
   readonly kind: Kind;
@@ -21,24 +23,24 @@ export interface KindWrite {
 /** How often the scheduler looks at trees that are settling, and at gates. In milliseconds. */
 const lookMs = { settling: 2_000, gate: 60_000 } as const;
 
-/** A refused definition gets no write. Any prefix of the result is safe for a new leader. */
+/** The statuses to write, in their order. A refused definition gets none. Any prefix of the result is safe for a new leader. */
 export function statusesOf(all: readonly Scheduled[]): readonly KindWrite[] {
   const writes = all.flatMap((scheduled) =>
-    scheduled.release.members
+    scheduled.release.kinds
       .filter(({ refusal }) => refusal !== "other")
       .map((kind): KindWrite => {
         const { release, step } = scheduled;
-        const record = nextRecord(kind, scheduled);
-        const { outcome, ...report } = reportOf(kind, record, scheduled, all);
+        const state = nextState(kind, scheduled, (stop) => describeStop(stop, release));
+        const { outcome, ...report } = reportOf(kind, state, scheduled, all);
         const { gate } = report;
         const untilMs = (step.do === "wait" && step.untilMs) || Date.parse(gate?.until ?? "") || Infinity;
         const mostMs = gate === undefined ? Infinity : gate.reason === "Settling" ? lookMs.settling : lookMs.gate;
-        const delayMs = Math.min(untilMs - release.fleet.nowMs, mostMs);
-        const isStable = !kind.isWithdrawn && (step.do === "complete" || !release.kinds.includes(kind));
+        const delayMs = Math.min(untilMs - release.snapshot.nowMs, mostMs);
+        const isStable = !kind.isWithdrawn && (step.do === "complete" || !release.activeKinds.includes(kind));
         return {
           kind,
           scheduled,
-          status: { ...record, ...report },
+          status: { ...formatState(state), ...report },
           outcome,
           isStable,
           delayMs: delayMs < Infinity ? delayMs : undefined,
@@ -57,7 +59,7 @@ function placeOf({ kind, status, scheduled: { step } }: KindWrite): number {
   const losesApprovals = (status.approved?.length ?? 0) < (stored?.approved?.length ?? 0);
   if (kind.isWithdrawn) return 5;
   if (stored?.revision !== kind.latest) return 4;
-  if (stored.release?.mends !== undefined && status.stopped === undefined) return 3; // its mends are why the others lose theirs
+  if (stored.release?.mends !== undefined && status.stopped === undefined) return 3; // its fix is why the others lose their approvals
   if (losesApprovals || (status.stopped !== undefined && stored.stopped === undefined)) return 0;
   return step.do === "move" && step.turn.moved.includes(kind.name) ? 1 : 2; // a wave moves while the others are written
 }

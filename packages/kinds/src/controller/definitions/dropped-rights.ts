@@ -5,12 +5,15 @@ import { declaredOf } from "../../definition/declared.ts";
 import { type DefinitionStatus, statusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { reconciling, stalled } from "../../definition/outcome.ts";
-import { codeWaits, droppedRights } from "../../definition/rights.ts";
+import { droppedRights } from "../../definition/rights.ts";
 import type { RunningKind } from "../../instances/cache/running-kind.ts";
 import { describeNeeds, judgeDefinition, type Need } from "../../preview/definitions/judge-definition.ts";
 import { nameOf, nests } from "../../release/stored/links.ts";
 import { loadRevisions, storedRevisions } from "../revisions.ts";
 import type { DefinitionOutcome } from "./report-definition.ts";
+
+/** The `undo` of version 0.3 looks for this ending of the message, so it must not change. */
+const codeWaits = "New code waits until then.";
 
 interface Verdict {
   readonly needs: readonly Need[];

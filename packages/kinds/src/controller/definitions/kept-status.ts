@@ -6,8 +6,8 @@ import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import { authorStatusSchema } from "../../definition/instance-crd.ts";
 import type { KindDefinition, KindSpec } from "../../definition/kind-definition.ts";
 import { rolloutRecordOf } from "../../definition/rollout-record.ts";
-import { lastCompleted } from "../../release/decide/assignment.ts";
 import { nameOf } from "../../release/stored/links.ts";
+import { lastCompleted } from "../../release/stored/revisions.ts";
 import { widenFields } from "../../schema/widen.ts";
 import { storedRevisions } from "../revisions.ts";
 

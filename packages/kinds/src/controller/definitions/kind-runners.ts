@@ -10,7 +10,7 @@ import { servedAmong } from "../../instances/cache/resources.ts";
 import { type KindState, type RunningKind, watchedBy } from "../../instances/cache/running-kind.ts";
 import { InstanceController } from "../../instances/instance-controller.ts";
 import type { Transition } from "../../instances/transition.ts";
-import { type KindPhase, kindPhaseOf } from "../../release/view/kind-status.ts";
+import { type KindPhase, kindPhaseOf } from "../../release/stored/report.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { KindRollouts } from "../releases/kind-rollouts.ts";
 import { RecordCache } from "../releases/record-cache.ts";

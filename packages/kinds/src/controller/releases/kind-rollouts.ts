@@ -1,10 +1,10 @@
 import { type RolloutStatus, statusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import type { InstanceController } from "../../instances/instance-controller.ts";
-import { type CheckOccasion, checkRevision } from "../../preview/check-revision.ts";
-import type { KindRevisions } from "../../release/decide/assignment.ts";
+import { type CheckContext, checkRevision } from "../../preview/check-revision.ts";
 import type { KindWrite } from "../../release/statuses.ts";
 import type { KindFacts } from "../../release/stored/kind.ts";
+import type { KindRevisions } from "../../release/stored/revisions.ts";
 import type { CheckFailure } from "../../release/view/describe-rejection.ts";
 import { reserveForAll } from "./reserve-values.ts";
 import { RevisionEffects } from "./revision-effects.ts";
@@ -53,13 +53,13 @@ export class KindRollouts {
   async check(
     keys: readonly string[],
     assigned: KindRevisions,
-    occasion: CheckOccasion,
+    context: CheckContext,
   ): Promise<readonly CheckFailure[]> {
     const revision = assigned.revisions.get(assigned.latest);
     if (revision === undefined) throw new Error(`revision ${assigned.latest} is not stored yet`);
     const instances = this.controller.kind.instances.summaries(keys);
-    const result = await checkRevision(revision, assigned, keys, this.controller, occasion);
-    if (!occasion.isObsolete()) this.#effects.note(instances, result);
+    const result = await checkRevision(revision, assigned, keys, this.controller, context);
+    if (!context.isObsolete()) this.#effects.note(instances, result);
     return result.failures;
   }
 

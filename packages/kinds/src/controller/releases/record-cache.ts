@@ -2,7 +2,7 @@ import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import type { RolloutRecord } from "../../definition/rollout-record.ts";
 import type { InstanceCache } from "../../instances/cache/instance-cache.ts";
-import { recordOf } from "../../release/stored/backup.ts";
+import { backupRecordOf } from "../../release/stored/backup.ts";
 
 /** Making the record of a rollout sorts all instances. It counts a wave as moved, so it is kept while only that wave moves. */
 export class RecordCache {
@@ -32,7 +32,7 @@ export class RecordCache {
       day,
     ]);
     if (this.#kept?.inputs === inputs) return this.#kept.record;
-    const record = recordOf(definition, this.#instances.summaries(), stable, now, hold);
+    const record = backupRecordOf(definition, this.#instances.summaries(), stable, now, hold);
     this.#kept = (rollout?.wave ?? []).length > 0 ? { inputs, record } : undefined;
     return record;
   }

@@ -4,12 +4,12 @@ import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import type { FindNested } from "../../preview/instances/preview.ts";
 import { upcomingRevisionOf } from "../../preview/upcoming-revision.ts";
-import type { KindRevisions } from "../../release/decide/assignment.ts";
 import { requestsFor, type Scheduled, schedule } from "../../release/decide/schedule.ts";
 import { treeViewOf } from "../../release/decide/tree-view.ts";
 import type { Member } from "../../release/decide/trees.ts";
 import { type KindWrite, statusesOf } from "../../release/statuses.ts";
 import type { Kind, KindFacts } from "../../release/stored/kind.ts";
+import type { KindRevisions } from "../../release/stored/revisions.ts";
 import { latestStatusOf } from "../../release/stored/rollout-status.ts";
 import { describeRejection } from "../../release/view/describe-rejection.ts";
 import { dueTimes } from "../../release/view/forecast.ts";
@@ -31,7 +31,7 @@ export interface StepResult {
 }
 
 /** What one step works with. */
-interface Occasion {
+interface StepContext {
   /** By the name of the definition. Each kind comes after those that it nests. */
   readonly participants: ReadonlyMap<string, Participant>;
   /** All of the cluster. */
@@ -62,22 +62,22 @@ export class ReleaseRunner {
   }
 
   /** Takes the next step for each kind that is not refused. The caller stores the statuses in this order; only then do instances move. */
-  async step(occasion: Occasion): Promise<ReadonlyMap<string, StepResult>> {
-    let all = this.#schedule(occasion, new Map());
-    const waiting = this.#awaitCaches(all, occasion);
-    if (waiting === undefined) all = await this.#check(all, occasion);
-    for (const scheduled of occasion.unread === undefined ? all : []) {
+  async step(context: StepContext): Promise<ReadonlyMap<string, StepResult>> {
+    let all = this.#schedule(context, new Map());
+    const waiting = this.#awaitCaches(all, context);
+    if (waiting === undefined) all = await this.#check(all, context);
+    for (const scheduled of context.unread === undefined ? all : []) {
       const awaited = new AwaitedInstances(scheduled);
-      for (const kind of scheduled.release.members) {
+      for (const kind of scheduled.release.kinds) {
         this.#awaited.set(kind.name, awaited);
-        const { controller } = participantOf(kind, occasion).rollouts;
+        const { controller } = participantOf(kind, context).rollouts;
         controller.showTrees(treeViewOf(kind, scheduled));
         if (waiting === undefined) controller.requestVerifications(requestsFor(kind, all));
       }
     }
     if (waiting !== undefined) return waiting;
     const results = new Map<string, StepResult>();
-    for (const write of statusesOf(all)) results.set(write.kind.name, await finish(write, occasion));
+    for (const write of statusesOf(all)) results.set(write.kind.name, await finish(write, context));
     return results;
   }
 
@@ -93,8 +93,8 @@ export class ReleaseRunner {
     this.#arrivals.forget(name);
   }
 
-  #schedule(occasion: Occasion, checks: ReadonlyMap<string, Checked>): readonly Scheduled[] {
-    const { participants, definitions } = occasion;
+  #schedule(context: StepContext, checks: ReadonlyMap<string, Checked>): readonly Scheduled[] {
+    const { participants, definitions } = context;
     const kinds = [...participants].map(([name, { definition, revisions, rollouts, refusal }]) => ({
       ...rollouts.factsOf(definition, revisions, !checks.get(name)?.isSurveyed),
       refusal,
@@ -108,21 +108,21 @@ export class ReleaseRunner {
       nowMs: all[0]?.controller.kind.options.host.now().getTime() ?? 0,
       informedMs: Math.max(0, ...all.map(({ informedMs = 0 }) => informedMs)),
       watchingSinceMs: Math.max(0, ...all.map(({ controller }) => controller.watchesChangedAtMs)),
-      hasSeen: (member) => hasSeen(member, occasion),
+      hasSeen: (member) => hasSeen(member, context),
     });
   }
 
   /** Makes the checks that the scheduler asks for, and asks it again after each. */
-  async #check(first: readonly Scheduled[], occasion: Occasion): Promise<readonly Scheduled[]> {
+  async #check(first: readonly Scheduled[], context: StepContext): Promise<readonly Scheduled[]> {
     const [checks, early] = [new Map<string, Checked>(), new Set<string>()];
-    for (let all = first; ; all = this.#schedule(occasion, checks)) {
+    for (let all = first; ; all = this.#schedule(context, checks)) {
       const step = all.map((each) => each.step).find((each) => each.do === "check" && !early.has(each.kind.name));
       if (step?.do !== "check") return all;
       const { kind, keys, mayReject } = step;
-      const { rollouts, revisions } = participantOf(kind, occasion);
+      const { rollouts, revisions } = participantOf(kind, context);
       const failures = await rollouts.check(keys, revisions, {
-        isObsolete: occasion.isObsolete,
-        findNested: nestedAmong(occasion),
+        isObsolete: context.isObsolete,
+        findNested: nestedAmong(context),
       });
       const rejection = failures.length > 0 ? describeRejection(failures, keys.length) : undefined;
       if (!mayReject) checks.set(kind.name, { ...checks.get(kind.name), isSurveyed: true });
@@ -132,7 +132,7 @@ export class ReleaseRunner {
   }
 
   /** The results while a cache is being filled. Without the right to read Namespaces, kinds without stages see no windows. */
-  #awaitCaches(all: readonly Scheduled[], { unread }: Occasion): ReadonlyMap<string, StepResult> | undefined {
+  #awaitCaches(all: readonly Scheduled[], { unread }: StepContext): ReadonlyMap<string, StepResult> | undefined {
     const { isComplete, isForbidden, failure } = this.#namespaces.store;
     let outcome = unread;
     if (!isForbidden && (!isComplete || failure !== undefined))
@@ -142,21 +142,21 @@ export class ReleaseRunner {
         "NotAllowed",
         `rollout.stages: ${failure}. Upgrade the controller's roles with: slipway install --kinds`,
       );
-    const busy = all.flatMap(({ release }) => release.kinds);
+    const busy = all.flatMap(({ release }) => release.activeKinds);
     if (outcome === undefined || busy.length === 0) return undefined;
     const result = { outcome, status: {}, delayMs: outcome.state === "stalled" ? 5_000 : 250 };
     return new Map(busy.map(({ name }) => [name, result]));
   }
 }
 
-async function finish(write: KindWrite, occasion: Occasion): Promise<StepResult> {
+async function finish(write: KindWrite, context: StepContext): Promise<StepResult> {
   const { kind, status, outcome, isStable, delayMs } = write;
-  const { rollouts, revisions, definition } = participantOf(kind, occasion);
-  await rollouts.reserve(write, revisions, occasion.isObsolete);
-  const due = dueTimes(write);
+  const { rollouts, revisions, definition } = participantOf(kind, context);
+  await rollouts.reserve(write, revisions, context.isObsolete);
+  const due = dueTimes(kind, status, write.scheduled);
   rollouts.controller.showDue(due);
   // A record must not forget a kind that is still being read.
-  const rollout = occasion.unread === undefined ? status : latestStatusOf(kind.definition);
+  const rollout = context.unread === undefined ? status : latestStatusOf(kind.definition);
   return {
     outcome,
     status: { rollout, completedRevisions: completedAfter(definition, revisions, isStable) },
@@ -168,12 +168,12 @@ async function finish(write: KindWrite, occasion: Occasion): Promise<StepResult>
 /** Whether a failed check has to be repeated later, because the server may not have taken up the schema of a nested kind yet. */
 function isEarly({ nested, isSaved }: Kind, all: readonly Scheduled[]): boolean {
   return (
-    !isSaved && all.some(({ release }) => release.members.some((each) => each.isRecent && nested.includes(each.name)))
+    !isSaved && all.some(({ release }) => release.kinds.some((each) => each.isRecent && nested.includes(each.name)))
   );
 }
 
-function hasSeen(member: Member, occasion: Occasion): boolean {
-  const controllerOf = ({ kind }: Member) => participantOf(kind, occasion).rollouts.controller;
+function hasSeen(member: Member, context: StepContext): boolean {
+  const controllerOf = ({ kind }: Member) => participantOf(kind, context).rollouts.controller;
   return controllerOf(member).hasSeen(
     member.instance.key,
     member.children.flatMap((each) => controllerOf(each).kind.instances.packed(each.instance.key) ?? []),
@@ -181,12 +181,12 @@ function hasSeen(member: Member, occasion: Occasion): boolean {
   );
 }
 
-function participantOf({ name }: Kind, { participants }: Occasion): Participant {
+function participantOf({ name }: Kind, { participants }: StepContext): Participant {
   return participants.get(name) as Participant; // the kinds are made from them
 }
 
 /** A nested kind is linked, so its caches are at hand. */
-function nestedAmong({ participants }: Occasion): FindNested {
+function nestedAmong({ participants }: StepContext): FindNested {
   return async (ref) => {
     const found = [...participants.values()].find(
       ({ definition: { spec } }) => spec.group === ref.group && spec.kind === ref.kind,

@@ -9,7 +9,7 @@ import { judgeWish, take, wasApplied } from "../../instances/unique/request-valu
 import { findUnmarked, markedIn, renderWith } from "../../instances/unique/upcoming-values.ts";
 import { idOf, instanceNameOf } from "../../record/grant.ts";
 import { showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
-import type { KindRevisions } from "../../release/decide/assignment.ts";
+import type { KindRevisions } from "../../release/stored/revisions.ts";
 
 /** Gives all instances, also paused and held ones, the values that the latest revision is the first to mark. The oldest goes first. */
 export async function reserveForAll(

@@ -5,8 +5,8 @@ import type { Effects } from "../../release/stored/kind.ts";
 
 type Work = "going on" | "ready" | `ready, but ${string}` | "stalled" | "paused";
 
-function workOf({ isReady, notes, isActive, stall }: RolloutInstance): Work {
-  if (isReady) return notes === undefined ? "ready" : `ready, but ${notes}`;
+function workOf({ isReady, findings, isActive, stall }: RolloutInstance): Work {
+  if (isReady) return findings === undefined ? "ready" : `ready, but ${findings}`;
   if (!isActive) return "paused";
   return stall === undefined ? "going on" : "stalled";
 }

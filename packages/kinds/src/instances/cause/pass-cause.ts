@@ -1,13 +1,15 @@
 /** Says once why a pass changes an instance. The steps decide by this value, and read no status to find that out. */
 
 import { conditionOf, type KubernetesObject, numberAt, objectAt, textAt } from "@slipway/objects";
+import type { RolloutStatus } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { recordedChildren } from "../../record/children.ts";
 import { revisionChangeOf, specHashOf } from "../../record/revision-change.ts";
 import { storedHooksOf } from "../../record/stored-hooks.ts";
-import { isBroken, isUnproven, type RevisionHistory } from "../../release/decide/revision-change.ts";
+import { isBroken } from "../../release/decide/blame.ts";
 import { rolloutInstanceOf } from "../../release/stored/instance.ts";
-import { type KindRollout, rolloutOf } from "../../release/stored/rollout-status.ts";
+import { isUnproven, type RevisionHistory, revisionHistoryOf } from "../../release/stored/revisions.ts";
+import { latestStatusOf } from "../../release/stored/rollout-status.ts";
 import { mayVary } from "../../render/read-record.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import { digestOf } from "./digests.ts";
@@ -81,7 +83,9 @@ type Render = Pick<Rendered, "extent" | "reads" | "changed">;
 
 /** @param revision the one that has been rendered */
 export function causeOf(instance: KubernetesObject, revision: string, rendered: Render, kind: KindDefinition): Cause {
-  const [from, rollout] = [appliedRevisionOf(instance), rolloutOf(kind, [])];
+  const from = appliedRevisionOf(instance);
+  const status = latestStatusOf(kind);
+  const history = { ...revisionHistoryOf(kind), interrupted: status.interrupted };
   const isMove = from !== revision && from !== "";
   const isWholeRender = rendered.extent === "whole";
   const origin = {
@@ -93,8 +97,10 @@ export function causeOf(instance: KubernetesObject, revision: string, rendered: 
   const cause = {
     ...origin,
     isMove,
-    direction: isMove ? directionOf(from, revision, rollout) : pendingDirectionOf(instance, revision, rollout),
-    wasDown: downOf(instance, revision, isAskedFor(origin), rollout),
+    direction: isMove
+      ? directionOf(from, revision, history, status)
+      : pendingDirectionOf(instance, revision, history, status),
+    wasDown: downOf(instance, revision, isAskedFor(origin), history),
     wasReady: conditionOf(instance, "Ready")?.status === "True",
     wasRefused: stall?.status === "True" && stall.reason === "ApplyFailed",
     isScaleOnly: isAskedFor(origin) && isScaled(instance, revision, rendered, kind),
@@ -170,20 +176,26 @@ function changesOf(instance: KubernetesObject, revision: string, { reads, change
   return by;
 }
 
-function directionOf(from: string, to: string, rollout: KindRollout): Direction {
-  const { completed = [], withdrawn = [], stable, status } = rollout;
+function directionOf(from: string, to: string, history: RevisionHistory, status: RolloutStatus): Direction {
+  const { completed = [], withdrawn = [], stable } = history;
   const position = completed.indexOf(to);
   const isReturn = to === status.revision && status.isReturn === true && !completed.includes(from);
   const isNewer = from === status.revision || withdrawn.includes(from) || completed.indexOf(from) > position;
   // An instance that moves late from an abandoned revision to its completed fix goes forward.
   if (!isReturn && !(position !== -1 && isNewer)) return "forward";
-  return to === stable && isUnproven(from, rollout) ? "undo" : "rollback";
+  return to === stable && isUnproven(from, history) ? "undo" : "rollback";
 }
 
 /** A child's record says only that it waits for a way back. The rollout tells which. */
-function pendingDirectionOf(instance: KubernetesObject, revision: string, rollout: KindRollout): Direction {
+function pendingDirectionOf(
+  instance: KubernetesObject,
+  revision: string,
+  history: RevisionHistory,
+  status: RolloutStatus,
+): Direction {
   if (!recordedChildren(instance).some(({ awaitsUndo }) => awaitsUndo)) return "forward";
-  return revision === rollout.stable && (rollout.isWithdrawn || rollout.status.isReturn) ? "undo" : "rollback";
+  const isTakenBack = history.withdrawn?.includes(status.revision) || status.isReturn;
+  return revision === history.stable && isTakenBack ? "undo" : "rollback";
 }
 
 function downOf(instance: KubernetesObject, revision: string, isAsked: boolean, history: RevisionHistory): Down {

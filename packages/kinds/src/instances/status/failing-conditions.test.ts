@@ -5,7 +5,7 @@ const facts = {
   revision: "new",
   now: "now",
   isChanged: true,
-  isOnTrial: true,
+  isInOpenRelease: true,
   isUnproven: (name: string) => name === "abandoned",
 };
 const by = (revision: string, since = "then") => ({ revision, since });
@@ -13,13 +13,13 @@ const by = (revision: string, since = "then") => ({ revision, since });
 test.each([
   ["a failure after a change is blamed", undefined, "failing", {}, by("new", "now")],
   ["one without a change is not", undefined, "failing", { isChanged: false }, {}],
-  ["one after the rollout is not", undefined, "failing", { isOnTrial: false }, {}],
+  ["one after the rollout is not", undefined, "failing", { isInOpenRelease: false }, {}],
   ["an earlier one stays excused", {}, "failing", {}, {}],
   ["a retry keeps the excuse", {}, "open", {}, {}],
   ["a recovery ends it", {}, "fine", {}, undefined],
   ["the deadline keeps running", by("new"), "failing", {}, by("new")],
   ["a fix inherits the blame", by("abandoned"), "failing", {}, by("new", "now")],
-  ["an undo keeps it for the next fix", by("abandoned"), "failing", { isOnTrial: false }, by("abandoned")],
+  ["an undo keeps it for the next fix", by("abandoned"), "failing", { isInOpenRelease: false }, by("abandoned")],
   ["a completed revision passes none on", by("stable"), "failing", {}, {}],
 ] as const)("%s", (_, before, health, more, after) => {
   expect(renewFailing(before && { Backup: before }, [{ id: "Backup", health }], { ...facts, ...more }).Backup).toEqual(

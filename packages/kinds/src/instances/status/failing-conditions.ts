@@ -20,7 +20,9 @@ import { type ChildRecords, findRecord, isWantedBy, type LiveObjects } from "../
 import { failingConditionsOf } from "../../record/failing-conditions.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
 import { revisionChangeOf } from "../../record/revision-change.ts";
-import { historyOf, isInterrupted, isOnTrial, isUnproven } from "../../release/decide/revision-change.ts";
+import { isInOpenRelease } from "../../release/decide/blame.ts";
+import { isInterrupted, isUnproven, revisionHistoryOf } from "../../release/stored/revisions.ts";
+import { latestStatusOf } from "../../release/stored/rollout-status.ts";
 import type { PassContext } from "../context.ts";
 import { unwatched } from "../timing.ts";
 import { findFailedRun, isCronJob, listJobsBeside } from "./cron-runs.ts";
@@ -44,7 +46,7 @@ export interface BlameFacts {
   /** Whether the last thing that changed the children was an earlier pass with this revision. */
   readonly isChanged: boolean;
   /** Whether a rollout that has moved the instance to this revision is still under way. */
-  readonly isOnTrial: boolean;
+  readonly isInOpenRelease: boolean;
   readonly isUnproven: (revision: string) => boolean;
 }
 
@@ -68,9 +70,9 @@ export function renewFailing(
     if (health === "fine") return [];
     if (began) return [[id, { ...blameForRun(before, id, began, facts), began }]];
     if (!Object.hasOwn(before ?? {}, id))
-      return health === "failing" ? [[id, facts.isChanged && facts.isOnTrial ? blamed : {}]] : [];
+      return health === "failing" ? [[id, facts.isChanged && facts.isInOpenRelease ? blamed : {}]] : [];
     const culprit = textAt(before, id, "revision");
-    if (culprit === facts.revision || !facts.isOnTrial) return [[id, objectAt(before, id)]];
+    if (culprit === facts.revision || !facts.isInOpenRelease) return [[id, objectAt(before, id)]];
     // A revision that follows an abandoned one has to repair what that one broke.
     return [[id, facts.isUnproven(culprit) ? blamed : {}]];
   });
@@ -79,9 +81,9 @@ export function renewFailing(
 
 /** A revision answers for a run that began after the move and follows no failure. So not even a fix waits for a schedule. */
 function blameForRun(before: ChildRecord["failing"], id: string, began: string, facts: BlameFacts): JsonObject {
-  const { revision, now, movedAt, isChanged, isOnTrial } = facts;
+  const { revision, now, movedAt, isChanged, isInOpenRelease } = facts;
   if (movedAt === undefined || Date.parse(began) <= Date.parse(movedAt)) return {};
-  if (before?.[id] === undefined) return isChanged && isOnTrial ? { revision, since: now } : {};
+  if (before?.[id] === undefined) return isChanged && isInOpenRelease ? { revision, since: now } : {};
   return textAt(before, id, "revision") === revision ? objectAt(before, id) : {};
 }
 
@@ -117,7 +119,7 @@ export async function findFailingConditions(
     const failing = { ...renewFailing(before, seen, facts), ...(isUntried && { ScalingActive: {} }) };
     children.set(key, Object.keys(failing).length === 0 ? record : { ...record, failing });
     return failingAmong(seen).map(({ id, finding }) =>
-      withRegression(finding, facts.isOnTrial ? textAt(failing, id, "since") : "", context),
+      withRegression(finding, facts.isInOpenRelease ? textAt(failing, id, "since") : "", context),
     );
   });
   return { children, findings: findings.sort((a, b) => Number(b.regressedAt !== "") - Number(a.regressedAt !== "")) };
@@ -156,13 +158,13 @@ function blameFactsOf(
 ): BlameFacts {
   const change = textAt(instance, "status", "revision") === revision.name ? revisionChangeOf(instance) : undefined;
   const [{ definition }, key] = [kind.state, formatKey(instance.metadata)];
-  const history = historyOf(definition);
+  const history = revisionHistoryOf(definition);
   return {
     revision: revision.name,
     now: formatTime(host.now()),
     movedAt: movedAt ?? change?.tree?.movedAt,
     isChanged: change?.state === "Changed" || change?.state === "Recovering",
-    isOnTrial: isOnTrial({ key, revision: revision.name, change }, definition),
+    isInOpenRelease: isInOpenRelease({ key, revision: revision.name, change }, history, latestStatusOf(definition)),
     isUnproven: (name) => isUnproven(name, history) || isInterrupted(key, name, history),
   };
 }

@@ -14,7 +14,7 @@ import type { Finding, Findings } from "../../record/findings.ts";
 import { awaitedAnnotation, formatAwaited, instanceNameOf, isSameInstance, whenAwaited } from "../../record/grant.ts";
 import { restoredRecordOf } from "../../record/instance-record.ts";
 import { describeValue, showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
-import { lastCompleted } from "../../release/decide/assignment.ts";
+import { lastCompleted } from "../../release/stored/revisions.ts";
 import { resourceNameOf, resourceOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { ifForbidden } from "../cluster/faults.ts";

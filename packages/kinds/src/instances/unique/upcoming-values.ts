@@ -6,7 +6,7 @@ import type { KubernetesObject, ObjectKey } from "@slipway/objects";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { hasUnmarked, showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
-import type { KindRevisions } from "../../release/decide/assignment.ts";
+import type { KindRevisions } from "../../release/stored/revisions.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { faultOf } from "../cluster/faults.ts";
 import { type PassContext, renderContext, type UpcomingValues } from "../context.ts";

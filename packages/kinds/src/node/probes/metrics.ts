@@ -1,7 +1,7 @@
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import { maxNamedInstances } from "../../controller/definitions/instance-problems.ts";
 import type { KindStatistics } from "../../controller/definitions/kind-runners.ts";
-import { kindPhases } from "../../release/view/kind-status.ts";
+import { kindPhases } from "../../release/stored/report.ts";
 
 /** The Prometheus metrics of `slipway controller`. */
 export class ControllerMetrics {

@@ -12,8 +12,9 @@ import { isForgettable } from "../../instances/prune/left-behind.ts";
 import { renderInstance } from "../../instances/render/render-instance.ts";
 import { requestFor } from "../../instances/render/render-request.ts";
 import { recordedChildren } from "../../record/children.ts";
-import { assignmentOf, revisionFor } from "../../release/decide/assignment.ts";
+import { revisionFor } from "../../release/decide/assignment.ts";
 import { isPaused } from "../../release/stored/instance.ts";
+import { assignmentOf } from "../../release/stored/revisions.ts";
 import { inPages } from "../instances/preview-instances.ts";
 
 /** An instance needs an entry that the definition lacks. */

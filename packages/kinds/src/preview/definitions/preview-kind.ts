@@ -25,7 +25,7 @@ import { findRevision } from "../../operations/read-revisions.ts";
 import { recordedChildren } from "../../record/children.ts";
 import { recordAnnotation } from "../../record/instance-record.ts";
 import { rolloutInstanceOf } from "../../release/stored/instance.ts";
-import { commandTargetOf, isLagging, withdrawnMessage } from "../../release/stored/rollout-status.ts";
+import { commandTargetOf, withdrawnMessage } from "../../release/view/words.ts";
 import type { IgnoredValues } from "../../render/chart-read.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { withComingClasses } from "../instances/check-classes.ts";
@@ -38,7 +38,7 @@ import { ChartRequests } from "./chart-requests.ts";
 import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
 import { type FormerUse, findFormerUses } from "./former-uses.ts";
 import { previewRights, warnOfDroppedRules } from "./preview-rights.ts";
-import { findLeftOut, type Schedule } from "./preview-schedule.ts";
+import { findLagging, type Schedule } from "./preview-schedule.ts";
 import { afterChanges, withUnpublishedSchemas } from "./unpublished-schemas.ts";
 
 /** What publishing a definition would do. */
@@ -250,10 +250,8 @@ async function checkDefinition(
     ...findStageProblems(definition.spec.rollout, definition.spec.scope),
     ...(rights?.refusals ?? []),
   ].filter((refusal) => refusal !== undefined);
-  const behind = findMoving(definition, revision.name, present, instances);
-  const leftOut =
-    behind.length === 0 ? undefined : await findLeftOut(definition, released, definitions, lister, signal);
-  const lagging = behind.filter((key) => !leftOut?.has(key));
+  const own = { definition, revision: revision.name, instances: instances.map(rolloutInstanceOf) };
+  const lagging = await findLagging(own, released, definitions, lister, signal);
   const formerUses = isServed ? findFormerUses(definition.spec, crd, instances) : [];
   const preview = {
     revision: revision.name,
@@ -306,20 +304,4 @@ function withoutDetails(instance: KubernetesObject): KubernetesObject {
     metadata: { ...instance.metadata, annotations, managedFields },
     status: { ...objectAt(instance, "status"), children },
   };
-}
-
-/** The keys of the instances that a rollout of `revision` would move. `present` is the definition that the cluster has. */
-function findMoving(
-  { spec }: KindDefinition,
-  revision: string,
-  present: KubernetesObject | undefined,
-  instances: readonly KubernetesObject[],
-): readonly string[] {
-  const { rollout, completedRevisions } = statusOf(present);
-  const next = {
-    settings: spec.rollout ?? {},
-    status: rollout?.revision === revision ? rollout : { revision },
-    stable: completedRevisions?.at(-1) ?? "",
-  };
-  return instances.map(rolloutInstanceOf).flatMap((each) => (isLagging(each, next) ? each.key : []));
 }

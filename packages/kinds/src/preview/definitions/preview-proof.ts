@@ -3,19 +3,19 @@
 import { foldTexts, groupBy } from "@slipway/objects/facts";
 import { countInstances, listSome } from "../../definition/names.ts";
 import { isAffected } from "../../release/decide/blame.ts";
-import { idleIn, triableIn } from "../../release/decide/changes.ts";
+import { idleChangesIn, triableChangesIn } from "../../release/decide/changes.ts";
 import type { Scheduled } from "../../release/decide/schedule.ts";
 import type { Behind } from "../../release/decide/standing.ts";
 import type { Member } from "../../release/decide/trees.ts";
-import { hasRegressed, verifiersOf } from "../../release/decide/verification-results.ts";
-import { verifiersWith } from "../../release/decide/verification-rounds.ts";
+import { hasRegressed, verificationsIn } from "../../release/decide/verification-results.ts";
+import { verificationsWith } from "../../release/decide/verification-rounds.ts";
 import type { InstancePreview } from "../instances/preview.ts";
 
 type FindPreview = (member: Member) => InstancePreview | undefined;
 
 export function describeProof({ standings }: Scheduled, findPreview: FindPreview): readonly string[] {
   const behind = standings.filter((each) => each.is === "behind");
-  const changed = behind.filter(({ target, trial }) => target.lagging.some(isAffected) || (trial && !trial.onlyFor));
+  const changed = behind.filter(({ target, round }) => target.lagging.some(isAffected) || (round && !round.onlyFor));
   const unrun = behind.flatMap(({ target }) =>
     target.lagging.flatMap((member) => findPreview(member)?.unrun?.map((text) => about(member, text)) ?? []),
   );
@@ -30,10 +30,10 @@ export function describeProof({ standings }: Scheduled, findPreview: FindPreview
 }
 
 function describeVerifications(behind: readonly Behind[], changed: readonly Behind[]): readonly string[] {
-  const all = changed.map(({ tree, target }) => verifiersWith(tree, target.lagging));
+  const all = changed.map(({ tree, target }) => verificationsWith(tree, target.lagging));
   const used = groupBy(all.flat(), ({ id }) => id);
   const alone = behind.flatMap(
-    ({ trial }) => trial?.verifiers.filter(({ id }) => trial.onlyFor?.includes(id) && !used.has(id)) ?? [],
+    ({ round }) => round?.verifications.filter(({ id }) => round.onlyFor?.includes(id) && !used.has(id)) ?? [],
   );
   const bare = all.filter(({ length }) => length === 0);
   const lines = [
@@ -54,10 +54,11 @@ function describeVerifications(behind: readonly Behind[], changed: readonly Behi
 }
 
 function findUntried(behind: readonly Behind[]): readonly string[] {
-  const triable = new Set(behind.flatMap((each) => (each.health === "down" ? [] : triableIn(each))));
-  const idle = behind.flatMap(idleIn).filter(({ change }) => !triable.has(change));
+  const triable = new Set(behind.flatMap((each) => (each.health === "down" ? [] : triableChangesIn(each))));
+  const idle = behind.flatMap(idleChangesIn).filter(({ change }) => !triable.has(change));
   const down = behind.filter(
-    (each) => each.health === "down" && triable.size > 0 && triableIn(each).some((change) => !triable.has(change)),
+    (each) =>
+      each.health === "down" && triable.size > 0 && triableChangesIn(each).some((change) => !triable.has(change)),
   );
   const keys = listSome(down.map(({ tree }) => tree[0].instance.key));
   return [
@@ -74,8 +75,8 @@ function findUntried(behind: readonly Behind[]): readonly string[] {
 }
 
 function findRemoved({ tree, target }: Behind): readonly Line[] {
-  const kept = verifiersWith(tree, target.lagging).map(({ id }) => id);
-  return verifiersOf(tree)
+  const kept = verificationsWith(tree, target.lagging).map(({ id }) => id);
+  return verificationsIn(tree)
     .filter((each) => hasRegressed(each) && !kept.includes(each.id))
     .map(({ member, name }) => about(member, `${name} is removed although it fails, so that fault can reach everybody`))
     .map((line) => ({ ...line, text: `Warning: ${line.text}` }));

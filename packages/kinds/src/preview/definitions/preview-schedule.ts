@@ -8,12 +8,13 @@ import { releaseAnnotation } from "../../definition/publication.ts";
 import { hasSameCode } from "../../operations/follow-rollout.ts";
 import { readInstances, unlessUnreadable } from "../../operations/read-linked.ts";
 import { type Scheduled, schedule } from "../../release/decide/schedule.ts";
-import { Forest } from "../../release/decide/trees.ts";
+import { Forest, lags } from "../../release/decide/trees.ts";
 import { type Kind, type KindFacts, kindsOf } from "../../release/stored/kind.ts";
 import { linkedWith, linkKinds, nameOf } from "../../release/stored/links.ts";
+import { lastCompleted } from "../../release/stored/revisions.ts";
 import { describeOrder } from "../../release/view/describe-order.ts";
 import { findUnprovable, type PlannedStage, planStages } from "../../release/view/forecast.ts";
-import { resume } from "../../release/view/gates.ts";
+import { resumeCommand } from "../../release/view/words.ts";
 import type { InstancePreview } from "../instances/preview.ts";
 import { describeProof } from "./preview-proof.ts";
 
@@ -75,24 +76,23 @@ export async function previewRelease(
       const { preview } = own.find(({ definition }) => definition === each) ?? {};
       kinds.push({ ...asPublished(each, present, preview), instances: await readInstances(present, client, signal) });
     }
-    for (const scheduled of schedule(kinds, { nowMs: now.getTime(), findNamespace: (name) => byName.get(name) })) {
-      if (scheduled.release.kinds.some(({ name }) => previews.get(name)?.size))
+    const all = schedule(kinds, { nowMs: now.getTime(), findNamespace: (name) => byName.get(name) });
+    for (const scheduled of all) {
+      if (scheduled.release.activeKinds.some(({ name }) => previews.get(name)?.size))
         proof.push(...describeProof(scheduled, ({ kind, instance }) => previews.get(kind.name)?.get(instance.key)));
-      for (const kind of scheduled.release.kinds) {
+      for (const kind of scheduled.release.activeKinds) {
         const { definition, preview } = own.find((each) => nameOf(each.definition) === kind.name) ?? {};
         const found = preview?.moving.length ? scheduleOf(kind, scheduled, listed !== undefined) : undefined;
         if (definition && found) schedules.set(definition, found);
       }
     }
-    const changed = own.filter(({ preview }) => preview.moving.length > 0 || preview.followsOuter);
-    const retiring = changed.flatMap(({ definition, preview }) => (preview.followsOuter ? definition : []));
-    const order = describeOrder(
-      linked,
-      changed.map(({ definition }) => definition),
-      retiring,
-      kinds.flatMap(({ instances }) => instances),
-    );
-    ordered.push(...order.ordered.filter((each) => definitions.includes(each)));
+    const { snapshot } = (all[0] as Scheduled).release; // every kind is in a release
+    const publishedAs = (kind: Kind): Published | undefined =>
+      own.find(({ definition }) => nameOf(definition) === kind.name);
+    const retiring = snapshot.kinds.filter((kind) => publishedAs(kind)?.preview.followsOuter);
+    const moving = snapshot.kinds.filter((kind) => publishedAs(kind)?.preview.moving.length);
+    const order = describeOrder(snapshot, [...moving, ...retiring], retiring);
+    ordered.push(...order.ordered.flatMap((kind) => publishedAs(kind)?.definition ?? []));
     notes.push(...order.notes);
   }
   return { ordered, schedules, notes, proof: [...new Set(proof)] };
@@ -117,7 +117,7 @@ function asPublished(
 }
 
 function scheduleOf(kind: Kind, scheduled: Scheduled, hasNamespaces: boolean): Schedule | undefined {
-  const paused = kind.record.paused === undefined ? [] : [`The rollout is paused. To go on: ${resume(kind)}`];
+  const paused = kind.state.paused === undefined ? [] : [`The rollout is paused. To go on: ${resumeCommand(kind)}`];
   if (!hasNamespaces)
     return {
       stages: [],
@@ -127,20 +127,24 @@ function scheduleOf(kind: Kind, scheduled: Scheduled, hasNamespaces: boolean): S
   return stages.length + notes.length === 0 ? undefined : { stages, notes };
 }
 
-/** The keys of a kind's instances that stay where they are, because their trees are paused, held or skipped. */
-export async function findLeftOut(
-  definition: KindDefinition,
+/** The keys of the instances that would move if a definition were published along with the `released` ones. */
+export async function findLagging(
+  { definition, revision, instances }: Pick<KindFacts, "definition" | "instances"> & { readonly revision: string },
   released: readonly KindDefinition[],
   live: readonly KubernetesObject[],
   client: Lister,
   signal: AbortSignal,
-): Promise<ReadonlySet<string>> {
+): Promise<readonly string[]> {
+  if (instances.every((each) => each.revision === revision)) return [];
   const present = live as readonly KindDefinition[]; // by their CRD
-  const linked = linkedWith(definition, afterPublishing(present, released));
-  if (linked.length === 1) return new Set();
   const facts: KindFacts[] = [];
-  for (const each of linked) {
+  for (const each of linkedWith(definition, afterPublishing(present, released))) {
     const stored = present.find((other) => nameOf(other) === nameOf(each));
+    if (each === definition) {
+      const stable = (stored && lastCompleted(stored)) ?? "";
+      facts.push({ ...asPublished(each, stored, { revision, moving: [] }), stable, instances });
+      continue;
+    }
     // A new revision ends the skips of its kind.
     const keepsCode = stored !== undefined && hasSameCode(stored.spec, each.spec);
     facts.push({
@@ -148,8 +152,9 @@ export async function findLeftOut(
       instances: await readInstances(stored, client, signal),
     });
   }
-  const members = new Forest(kindsOf(facts)).trees.flat().filter(({ kind }) => kind.name === nameOf(definition));
-  return new Set(members.flatMap(({ instance, leftOut }) => (leftOut === undefined ? [] : instance.key)));
+  const kinds = kindsOf(facts);
+  const own = kinds.find(({ name }) => name === nameOf(definition)) as Kind; // it is among the linked kinds
+  return new Forest(kinds).membersOf(own).flatMap((each) => (lags(each) ? each.instance.key : []));
 }
 
 async function readDefinitions(client: Lister, signal: AbortSignal): Promise<readonly KindDefinition[]> {

@@ -7,8 +7,8 @@ import type { RunningKind } from "../../instances/cache/running-kind.ts";
 import { collectSecrets } from "../../instances/render/render-instance.ts";
 import type { RenderRequest } from "../../instances/render/render-request.ts";
 import { readRevision } from "../../operations/read-revisions.ts";
-import { lastCompleted } from "../../release/decide/assignment.ts";
 import { rolloutInstanceOf } from "../../release/stored/instance.ts";
+import { lastCompleted } from "../../release/stored/revisions.ts";
 import { RenderFailure } from "../../render/render-failure.ts";
 
 /** Adds the secret values that an instance's running code reads to the request's. Resolves to whether it has found all. */

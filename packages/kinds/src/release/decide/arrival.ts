@@ -17,9 +17,9 @@ export type ArrivalWait =
   | { readonly for: "gathering" };
 
 /** The digests that the publisher has listed for a revision that has not begun. An unchanged digest says nothing about new code. */
-function listOf({ definition, record: { release } }: Kind): Readonly<Record<string, string>> | undefined {
-  const stated = release.isArriving ? publicationOf(definition) : undefined;
-  return stated?.digest === release.digest ? undefined : stated?.with;
+function listOf({ definition, state }: Kind): Readonly<Record<string, string>> | undefined {
+  const stated = state.isArriving ? publicationOf(definition) : undefined;
+  return stated?.digest === state.digest ? undefined : stated?.with;
 }
 
 function lists(kind: Kind, definition: KindDefinition): boolean {
@@ -28,7 +28,7 @@ function lists(kind: Kind, definition: KindDefinition): boolean {
 }
 
 /** A definition that one of these lists, and that states another digest. */
-export function findMissing(
+export function findMissingDefinition(
   listing: readonly KindDefinition[],
   all: readonly KindDefinition[],
 ): KindDefinition | undefined {
@@ -51,7 +51,7 @@ export function comesEarly(definition: KindDefinition, all: readonly KindDefinit
   const together = reachable(definition, (from) =>
     all.filter((each) => publicationOf(from)?.with[nameOf(each)] && isNew(each)),
   );
-  return findMissing(together, all) !== undefined;
+  return findMissingDefinition(together, all) !== undefined;
 }
 
 /** Whether an undo has come before the rest of the revision's release, which it halts all the same. */
@@ -71,10 +71,10 @@ export function arePublishedTogether(a: Kind, b: Kind, all: readonly Kind[]): bo
  */
 export function findRetiring(kind: Kind, all: readonly Kind[]): Kind | undefined {
   const retiring = isArriving(kind) ? all.filter(({ refusal }) => refusal === "field") : [];
-  if (retiring.some((each) => each === kind || nests(kind.definition, each.definition))) return undefined;
+  if (retiring.includes(kind) || unsetsFieldOf(retiring, kind)) return undefined;
   return retiring.find(
     (inner) =>
-      kind.record.release.retiring === inner.name ||
+      kind.state.retiring === inner.name ||
       lists(kind, inner.definition) ||
       all.some((parent) => nests(parent.definition, inner.definition) && arePublishedTogether(kind, parent, all)),
   );
@@ -86,11 +86,11 @@ export function findRetiring(kind: Kind, all: readonly Kind[]): Kind | undefined
  * @param definitions all of the cluster, because a listed kind may be linked only by the definition that is still on its way
  */
 export function findArrivalWait(
-  members: readonly Kind[],
+  release: readonly Kind[],
   all: readonly Kind[],
   definitions: readonly KindDefinition[],
 ): ArrivalWait | undefined {
-  const arriving = members.filter(isArriving);
+  const arriving = release.filter(isArriving);
   const [retiring] = arriving.flatMap((each) => findRetiring(each, all) ?? []);
   if (retiring !== undefined) return { for: "retiring", kind: retiring };
   if (arriving.some(({ isSaved }) => isSaved)) return undefined;
@@ -101,8 +101,8 @@ export function findArrivalWait(
   if (refused !== undefined) return { for: "halt", by: refused, state: "refused" };
 
   const announced = arriving.flatMap((each) => (listOf(each) === undefined ? [] : [each.definition]));
-  const missing = findMissing(announced, definitions);
-  if (missing && !members.some(({ record }) => record.release.isForced)) return { for: "definition", missing };
+  const missing = findMissingDefinition(announced, definitions);
+  if (missing && !release.some(({ state }) => state.isForced)) return { for: "definition", missing };
 
   if (all.some(({ refusal, definition }) => refusal === "early" && arriving.some((each) => lists(each, definition))))
     return { for: "gathering" };
@@ -111,4 +111,9 @@ export function findArrivalWait(
   const unlisted = all.filter((each) => isArriving(each) && listOf(each) === undefined);
   const isOpen = arriving.some((each) => unlisted.includes(each)) && unlisted.some(({ isRecent }) => isRecent);
   return isOpen && arriving.length < all.length ? { for: "gathering" } : undefined;
+}
+
+/** Whether `kind` has to go out before the `retiring` kinds, because its instances may set the fields that those remove. */
+export function unsetsFieldOf(retiring: readonly Kind[], kind: Kind): boolean {
+  return retiring.some((each) => nests(kind.definition, each.definition));
 }

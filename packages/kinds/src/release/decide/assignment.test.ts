@@ -2,9 +2,10 @@ import { expect, test } from "vitest";
 import { definitionOf, instance } from "../../../../../tests/support/one-kind.ts";
 import { rolloutInstanceOf } from "../stored/instance.ts";
 import { stateOf } from "../stored/report.ts";
-import { afterResume } from "../stored/rollout-status.ts";
-import { assignmentOf, revisionFor } from "./assignment.ts";
-import { describeReturn, withdrawnAfterUndo } from "./return.ts";
+import { afterResume } from "../stored/resume.ts";
+import { assignmentOf } from "../stored/revisions.ts";
+import { revisionFor } from "./assignment.ts";
+import { returnProgressOf, withdrawnAfterUndo } from "./return.ts";
 
 const first = { isChecked: true, waves: 1, wave: ["a/x"], isWatched: true };
 const second = { ...first, waves: 2, wave: ["a/y"] };
@@ -93,6 +94,6 @@ test.for([
   [["a/x stalled", "a/y new paused"], ["a/x"], true],
 ] as const)("after an undo that a/x was part of, %j leaves %j pending", ([instances, pending, hasEnded]) => {
   expect(
-    describeReturn({ stable: "old", withdrawn: ["bad", "new"] }, instances.map(instance), new Set(["a/x"])),
+    returnProgressOf({ stable: "old", withdrawn: ["bad", "new"] }, instances.map(instance), new Set(["a/x"])),
   ).toMatchObject({ pending, hasEnded });
 });

@@ -1,12 +1,17 @@
 /** What a member's last move has done, and whether that is why its tree is down. */
 
 import type { RevisionChange } from "../../record/revision-change.ts";
+import type { RolloutInstance } from "../stored/instance.ts";
 import { reachable } from "../stored/links.ts";
-import { hasUnprovenChange, isUnproven } from "./revision-change.ts";
-import { hasMoved, isAiling, isDown, type Member, type Tree } from "./trees.ts";
-import { ranBefore, regressionsOf, type Verifier } from "./verification-results.ts";
+import type { ReleaseState } from "../stored/release-state.ts";
+import type { RevisionHistory } from "../stored/revisions.ts";
+import { isInterrupted, isUnproven } from "../stored/revisions.ts";
+import { hasMoved, isDown, isOutOfService, type Member, type Tree } from "./trees.ts";
+import { type MemberVerification, ranBefore, regressionsOf } from "./verification-results.ts";
 
-/** Only a tenant's edit of the root counts as an edit. A parent edits its children for many reasons, such as its own revision. */
+type Moved = Pick<RolloutInstance, "key" | "revision" | "change">;
+
+/** What a member's last move has done. Only a tenant's edit of the root counts as an edit, because a parent edits for many reasons. */
 export function changeOf({ instance: { change }, ancestors }: Member): RevisionChange | undefined {
   const root = ancestors.at(-1)?.instance;
   if (root === undefined || change?.tree?.root === undefined) return change;
@@ -27,43 +32,73 @@ export function isAffected({ kind, instance: { key, revision, change } }: Member
 }
 
 /** Who has to be ready once a member has moved: itself first, and those in and above its tree that were not down already. */
-export function judgesOf(member: Member): readonly Member[] {
+export function mustBeReadyAfter(member: Member): readonly Member[] {
   const { was, judges } = member.instance.change?.tree ?? {};
   if (was === undefined) return [member];
   return [member, ...member.ancestors.slice(0, judges).reverse(), ...(was === "Down" ? [] : member.tree)];
 }
 
-/** Whether an abandoned revision has broken the member's tree, which has not been ready since. */
-export function isRecovering(member: Member): boolean {
-  const change = changeOf(member);
-  return change?.state === "Recovering" && change.stable === member.kind.stable;
+/** Whether a change says that an abandoned revision has broken the instance, which has not been ready since. */
+export function isRecovering(change: RevisionChange | undefined, { stable }: RevisionHistory): boolean {
+  return change?.state === "Recovering" && change.stable === stable;
 }
 
-/** Whether a rollout answers for the member. That of a stable revision does so while others wait for their windows. */
-export function isOnTrial(member: Member): boolean {
-  const { kind, instance } = member;
-  const change = changeOf(member);
-  if (isRecovering(member) || hasUnprovenChange({ ...instance, change }, kind)) return true;
-  const { waves, restartedAt } = kind.record;
-  return hasMoved(member) && Boolean(waves) && change?.state === "Changed" && change.rollout === restartedAt;
+/**
+ * Whether an unproven revision has changed an instance.
+ *
+ * A restored instance has no record of its change, and neither has one that version 0.1 has moved. Only a wave can have
+ * given it an unproven revision, so it counts as changed. A withdrawn revision may instead be the one that it was created with.
+ */
+export function hasUnprovenChange({ key, revision, change }: Moved, history: RevisionHistory): boolean {
+  if (isInterrupted(key, revision, history)) return change?.state === "Changed";
+  if (!isUnproven(revision, history)) return false;
+  return change === undefined ? !history.withdrawn?.includes(revision) : change.state === "Changed";
+}
+
+/** Whether an instance is down since an unproven revision has changed it. It may have left that revision meanwhile. */
+export function isBroken(instance: RolloutInstance, history: RevisionHistory): boolean {
+  return !instance.isReady && (isRecovering(instance.change, history) || hasUnprovenChange(instance, history));
+}
+
+/** Whether an instance has its revision from a release that has not ended. That of a stable revision lasts while others still follow. */
+export function isInOpenRelease(
+  { key, revision, change }: Moved,
+  history: RevisionHistory,
+  latest: Pick<ReleaseState, "revision" | "wave" | "waves" | "restartedAt">,
+): boolean {
+  if (isUnproven(revision, history) || isInterrupted(key, revision, history)) return true;
+  if (revision !== latest.revision || !latest.waves) return false;
+  return change?.rollout === latest.restartedAt || latest.wave?.includes(key) === true;
+}
+
+/** Whether a failure of the member would count against a release, because that has changed it and has not ended. */
+export function releaseAnswersFor(member: Member): boolean {
+  const { kind } = member;
+  const instance = { key: member.instance.key, revision: member.instance.revision, change: changeOf(member) };
+  if (isRecovering(instance.change, kind) || hasUnprovenChange(instance, kind)) return true;
+  return hasMoved(member) && instance.change?.state === "Changed" && isInOpenRelease(instance, kind, kind.state);
 }
 
 /** A verification of the member's tree that its move has made fail. */
-export function findRegression(member: Member): Verifier | undefined {
+export function findRegression(member: Member): MemberVerification | undefined {
   const { kind, instance, tree } = member;
   const wasDown = instance.change?.state === "WasNotReady" || instance.change?.tree?.was === "Down";
   return regressionsOf(tree).find((each) => {
     if (each.after?.isEdited) return false;
     // The result stands although the move has changed nothing else, or the tree was edited after the run.
-    if (ranBefore(each, member)) return isUnproven(instance.revision, kind) || isOnTrial(member);
-    return !wasDown && (isOnTrial(member) || (isUnproven(instance.revision, kind) && !tree.some(isOnTrial)));
+    if (ranBefore(each, member)) return isUnproven(instance.revision, kind) || releaseAnswersFor(member);
+    return (
+      !wasDown && (releaseAnswersFor(member) || (isUnproven(instance.revision, kind) && !tree.some(releaseAnswersFor)))
+    );
   });
 }
 
 /** Whether a member's move has taken down one of its judges, or has made a verification fail. */
 function hasDoneHarm(member: Member): boolean {
   if (member.leftOut !== undefined) return false;
-  return (judgesOf(member).some(isAiling) && isOnTrial(member)) || findRegression(member) !== undefined;
+  return (
+    (mustBeReadyAfter(member).some(isOutOfService) && releaseAnswersFor(member)) || findRegression(member) !== undefined
+  );
 }
 
 /** Whether the latest revision of a member has done harm that nobody has excused. */
@@ -71,20 +106,21 @@ export function isFailing(member: Member): boolean {
   return hasMoved(member) && hasDoneHarm(member) && !isExcused(member.tree);
 }
 
+/** Whether `resume` has allowed a tree to stay down with the latest revision. */
 export function isExcused(tree: Tree): boolean {
   return tree.some(
-    ({ kind, instance }) => instance.revision === kind.latest && kind.record.excused?.includes(instance.key),
+    ({ kind, instance }) => instance.revision === kind.latest && kind.state.excused?.includes(instance.key),
   );
 }
 
 /** The member whose revision has broken a tree. If several may have, it is the one that has moved last. */
-export function findBreaker(tree: Tree): Member | undefined {
+export function findBlamed(tree: Tree): Member | undefined {
   const isHurt = tree.some(isDown) || regressionsOf(tree).length > 0;
   if (!isHurt && !tree[0].ancestors.some(isDown)) return undefined;
   // An ancestor beyond the tree judges only its root. A root in turn feels what it nests in other namespaces.
   const suspects = isHurt ? reachable(tree[0], ({ children }) => children) : [tree[0]];
   const movedMs = ({ instance }: Member): number => Date.parse(instance.change?.tree?.movedAt ?? "") || 0;
-  const isInWave = ({ kind, instance }: Member): number => Number(kind.record.wave?.includes(instance.key) === true);
+  const isInWave = ({ kind, instance }: Member): number => Number(kind.state.wave?.includes(instance.key) === true);
   return suspects
     .filter((each) => hasDoneHarm(each) && !isExcused(each.tree))
     .sort((a, b) => movedMs(a) - movedMs(b) || isInWave(a) - isInWave(b))
@@ -96,7 +132,7 @@ const settlingMs = 30_000;
 
 /** Whether a tree that is not ready may yet become so by itself. */
 export function isSettling(tree: Tree, nowMs: number): boolean {
-  const down = (tree.some(isDown) ? tree : judgesOf(tree[0])).filter(isDown);
+  const down = (tree.some(isDown) ? tree : mustBeReadyAfter(tree[0])).filter(isDown);
   const isRecent = ({ instance }: Member): boolean => (instance.downSinceMs ?? nowMs) + settlingMs > nowMs;
   return down.length > 0 && down.every((each) => each.instance.stall === undefined && isRecent(each));
 }

@@ -1,30 +1,30 @@
 /** Which revisions are one release, and which earlier releases it follows. */
 
-import type { RevisionRecord } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { publicationOf } from "../../definition/publication.ts";
 import { approvalsKept } from "../stored/approvals.ts";
-import { isArriving, isUnderWay, type Kind, kindsOf, unlessEmpty } from "../stored/kind.ts";
-import { connect, reachable } from "../stored/links.ts";
-import { firstReleaseOf } from "../stored/rollout-status.ts";
+import { isArriving, isUnderWay, type Kind, kindsOf } from "../stored/kind.ts";
+import { connectedGroups, reachable } from "../stored/links.ts";
+import type { ReleaseState } from "../stored/release-state.ts";
+import { unlessEmpty } from "../stored/release-state.ts";
 import {
   type ArrivalWait,
   arePublishedTogether,
   findArrivalWait,
-  findMissing,
+  findMissingDefinition,
   findRetiring,
   isUndoneEarly,
 } from "./arrival.ts";
 import { Forest, isDown } from "./trees.ts";
-import { hasRegressed, verifiersOf } from "./verification-results.ts";
+import { hasRegressed, verificationsIn } from "./verification-results.ts";
 
-/** In place of the revision at which a rollout was paused. */
+/** The value of `paused` that stands in place of the revision at which a rollout was paused. */
 const inheritedPause = "inherited";
 
-type Members = readonly Kind[];
+type Kinds = readonly Kind[];
 
-export interface Membership {
-  /** With their records brought up to date. */
+export interface Grouping {
+  /** All kinds, with their states brought up to date. */
   readonly kinds: readonly Kind[];
   /** By the name of a kind, what keeps its release from beginning. */
   readonly waits: ReadonlyMap<string, ArrivalWait | undefined>;
@@ -32,119 +32,117 @@ export interface Membership {
   readonly releases: readonly (readonly string[])[];
 }
 
-export function membershipOf(all: readonly Kind[], definitions: readonly KindDefinition[]): Membership {
-  const mended = findMended(all);
-  const releases = connect(all, (a, b) => belongTogether(a, b, all) || mended.get(a)?.includes(b) === true);
+export function groupIntoReleases(all: readonly Kind[], definitions: readonly KindDefinition[]): Grouping {
+  const fixed = findFixed(all);
+  const releases = connectedGroups(all, (a, b) => belongTogether(a, b, all) || fixed.get(a)?.includes(b) === true);
   // Releases that a fix has joined need new approvals, and so does a revision whose name comes back.
   const approvable = releases
-    .flatMap((members) => (members.some((each) => mended.has(each)) ? [] : members))
+    .flatMap((release) => (release.some((each) => fixed.has(each)) ? [] : release))
     .flatMap(({ isWithdrawn, latest }) => (isWithdrawn ? [] : latest));
   const waits = new Map<string, ArrivalWait | undefined>();
   const kinds = all.map((kind) => {
-    const members = releases.find((each) => each.includes(kind)) ?? [];
-    const wait = findArrivalWait(members, all, definitions);
+    const release = releases.find((each) => each.includes(kind)) ?? [];
+    const wait = findArrivalWait(release, all, definitions);
     waits.set(kind.name, wait);
-    const record = kind.isWithdrawn
-      ? undone(kind, members, definitions)
+    const state = kind.isWithdrawn
+      ? undone(kind, release, definitions)
       : wait
-        ? waiting(kind, members, wait)
-        : begun(kind, members, releases);
+        ? waiting(kind, release, wait)
+        : begun(kind, release, releases);
     const withdrawn = all.filter(
-      (each) => each.isWithdrawn && (record.release.without?.includes(each.latest) ?? !isUndoneEarly(each)),
+      (each) => each.isWithdrawn && (state.without?.includes(each.latest) ?? !isUndoneEarly(each)),
     );
-    const losesMember = kind.record.release.revisions.some((each) => !record.release.revisions.includes(each));
-    const stableWith =
-      losesMember && kind.stable === kind.latest ? firstReleaseOf(kind.record) : record.release.stableWith;
-    const release = { ...record.release, stableWith, without: withdrawn.map(({ latest }) => latest) };
-    return { ...kind, record: { ...record, ...approvalsKept(record, approvable), release } };
+    const losesKind = kind.state.revisions.some((each) => !state.revisions.includes(each));
+    const stableWith = losesKind && kind.stable === kind.latest ? kind.firstRelease : state.stableWith;
+    const without = withdrawn.map(({ latest }) => latest);
+    return { ...kind, state: { ...state, ...approvalsKept(state, approvable), stableWith, without } };
   });
-  return { kinds, waits, releases: releases.map((members) => members.map(({ name }) => name)) };
+  return { kinds, waits, releases: releases.map((release) => release.map(({ name }) => name)) };
 }
 
 /** A new revision takes the place of its predecessor in a release that is under way. A withdrawn one belongs to whoever names it. */
 function belongTogether(a: Kind, b: Kind, all: readonly Kind[]): boolean {
   if (a.isWithdrawn || findRetiring(a, all) || findRetiring(b, all)) return false;
-  const { revisions, without } = a.record.release;
-  const isOpen = b.isWithdrawn ? without?.includes(b.latest) === false : isUnderWay(b) || b.record.isReturn === true;
+  const { revisions, without } = a.state;
+  const isOpen = b.isWithdrawn ? without?.includes(b.latest) === false : isUnderWay(b) || b.state.isReturn === true;
   const isNamed = revisions.includes(b.latest) && (isOpen || !isArriving(a));
   return isNamed || arePublishedTogether(a, b, all);
 }
 
-/** For each kind whose revision has mended a tree, the kinds of other releases that had broken it. */
-function findMended(all: readonly Kind[]): ReadonlyMap<Kind, readonly Kind[]> {
-  const mended = new Map<Kind, readonly Kind[]>();
-  const menders = all.filter(({ record, isWithdrawn }) => record.release.mends !== undefined && !isWithdrawn);
-  for (const tree of menders.length === 0 ? [] : new Forest(all).trees) {
-    if (tree.some((each) => isDown(each) || each.leftOut !== undefined) || verifiersOf(tree).some(hasRegressed))
+/** For each kind whose revision has fixed a tree, the kinds of other releases that had broken it. */
+function findFixed(all: readonly Kind[]): ReadonlyMap<Kind, readonly Kind[]> {
+  const fixed = new Map<Kind, readonly Kind[]>();
+  const fixers = all.filter(({ state, isWithdrawn }) => state.triedAsFix !== undefined && !isWithdrawn);
+  for (const tree of fixers.length === 0 ? [] : new Forest(all).trees) {
+    if (tree.some((each) => isDown(each) || each.leftOut !== undefined) || verificationsIn(tree).some(hasRegressed))
       continue;
     const members = reachable(tree[0], ({ children }) => children);
     const runs = (kind: Kind): boolean =>
       !kind.isWithdrawn && members.some((each) => each.kind === kind && each.instance.revision === kind.latest);
-    for (const mender of menders.filter(runs)) {
-      const mend = mender.record.release.mends?.find(({ root }) => root === tree[0].instance.specId);
-      const other = all.find(({ name }) => name === mend?.kind);
-      if (other !== undefined && runs(other)) mended.set(mender, [...(mended.get(mender) ?? []), other]);
+    for (const fixer of fixers.filter(runs)) {
+      const fix = fixer.state.triedAsFix?.find(({ root }) => root === tree[0].instance.specId);
+      const other = all.find(({ name }) => name === fix?.kind);
+      if (other !== undefined && runs(other)) fixed.set(fixer, [...(fixed.get(fixer) ?? []), other]);
     }
   }
-  return mended;
+  return fixed;
 }
 
 /** An undo that has come before the rest of its release halts that rest, and no later revision. */
-function undone(kind: Kind, members: Members, definitions: readonly KindDefinition[]): RevisionRecord {
-  const { record, definition } = kind;
-  if (!isUndoneEarly(kind) || findMissing([definition], definitions) !== undefined) return record;
-  const revisions = members.map(({ latest }) => latest);
-  return { ...record, release: { ...record.release, revisions, digest: publicationOf(definition)?.digest } };
+function undone(kind: Kind, release: Kinds, definitions: readonly KindDefinition[]): ReleaseState {
+  const { state, definition } = kind;
+  if (!isUndoneEarly(kind) || findMissingDefinition([definition], definitions) !== undefined) return state;
+  const revisions = release.map(({ latest }) => latest);
+  return { ...state, revisions, digest: publicationOf(definition)?.digest };
 }
 
-function waiting(kind: Kind, members: Members, wait: ArrivalWait): RevisionRecord {
-  const { record } = kind;
-  // A member that has begun notes the newcomers only once they begin, because that is what makes it start again.
-  const revisions = members
+function waiting(kind: Kind, release: Kinds, wait: ArrivalWait): ReleaseState {
+  const { state } = kind;
+  // A kind that has begun notes the newcomers only once they begin, because that is what makes it start again.
+  const revisions = release
     .map(({ latest }) => latest)
-    .filter((each) => isArriving(kind) || record.release.revisions.includes(each));
+    .filter((each) => isArriving(kind) || state.revisions.includes(each));
   const missing = wait.for === "definition" ? wait.missing.metadata.name : undefined;
   const retiring = wait.for === "retiring" ? wait.kind.name : undefined;
-  return { ...record, release: { ...record.release, revisions, missing, retiring } };
+  return { ...state, revisions, missing, retiring };
 }
 
-function begun(kind: Kind, members: Members, releases: readonly Members[]): RevisionRecord {
-  const hasGrown = members.some((each) => !each.isWithdrawn && !kind.record.release.revisions.includes(each.latest));
-  const record = hasGrown && !isArriving(kind) ? startedAgain(kind.record) : kind.record;
-  const { isArriving: _, missing: __, retiring: ___, isForced, digest, mends, ...release } = record.release;
+function begun(kind: Kind, release: Kinds, releases: readonly Kinds[]): ReleaseState {
+  const hasGrown = release.some((each) => !each.isWithdrawn && !kind.state.revisions.includes(each.latest));
+  const state = hasGrown && !isArriving(kind) ? startedAgain(kind.state) : kind.state;
+  const { isArriving: _, missing: __, retiring: ___, ...kept } = state;
   return {
-    ...record,
-    release: {
-      ...release,
-      revisions: members.map(({ latest }) => latest),
-      // The annotation of a refused definition is about code that has yet to become a revision.
-      digest: kind.refusal === undefined ? publicationOf(kind.definition)?.digest : digest,
-      isForced: members.some(isArriving) ? isForced : undefined,
-      follows: unlessEmpty(findFollowed(kind, members, releases).map(({ name }) => name)),
-      mends: unlessEmpty(mends?.filter((mend) => !members.some(({ name }) => name === mend.kind))),
-    },
+    ...kept,
+    revisions: release.map(({ latest }) => latest),
+    // The annotation of a refused definition is about code that has yet to become a revision.
+    digest: kind.refusal === undefined ? publicationOf(kind.definition)?.digest : state.digest,
+    isForced: release.some(isArriving) ? state.isForced : undefined,
+    follows: unlessEmpty(findFollowed(kind, release, releases).map(({ name }) => name)),
+    triedAsFix: unlessEmpty(state.triedAsFix?.filter((fix) => !release.some(({ name }) => name === fix.kind))),
   };
 }
 
 /** A release that gains a revision ends its stop, and takes every stage again. It inherits its pause, which a fix passes. */
-function startedAgain(record: RevisionRecord): RevisionRecord {
+function startedAgain(state: ReleaseState): ReleaseState {
   return {
-    ...record,
-    stopped: record.stopped?.reason === "RevisionRejected" ? record.stopped : undefined,
+    ...state,
+    stopped: state.stopped?.reason === "RevisionRejected" ? state.stopped : undefined,
     wave: undefined,
     excused: undefined,
-    paused: record.paused && inheritedPause,
+    paused: state.paused && inheritedPause,
     stage: undefined,
     passed: undefined,
     watched: undefined,
-    release: { ...record.release, turn: undefined, tried: undefined, verified: undefined },
+    turn: undefined,
+    triedChanges: undefined,
+    verified: undefined,
   };
 }
 
 /** The nested kinds whose releases are under way, and began before this revision. Two releases never wait for each other. */
-function findFollowed(kind: Kind, own: Members, releases: readonly Members[]): readonly Kind[] {
-  const follows = ({ record }: Kind, { name }: Kind): boolean => record.release.follows?.includes(name) === true;
-  const followedBy = (from: Members): readonly Members[] =>
+function findFollowed(kind: Kind, own: Kinds, releases: readonly Kinds[]): readonly Kind[] {
+  const follows = ({ state }: Kind, { name }: Kind): boolean => state.follows?.includes(name) === true;
+  const followedBy = (from: Kinds): readonly Kinds[] =>
     releases.filter((other) => other.some((inner) => from.some((each) => follows(each, inner))));
   return releases
     .flatMap((other) => (reachable(other, followedBy).includes(own) ? [] : other))
@@ -156,15 +154,15 @@ function findFollowed(kind: Kind, own: Members, releases: readonly Members[]): r
 export function releaseOf(definition: KindDefinition, linked: readonly KindDefinition[]): readonly KindDefinition[] {
   const all = kindsOf(linked.map((each) => ({ definition: each, instances: [] })));
   const isNamed = (a: Kind, b: Kind): boolean =>
-    a.definition === definition && a.isWithdrawn && a.record.release.revisions.includes(b.latest);
+    a.definition === definition && a.isWithdrawn && a.state.revisions.includes(b.latest);
   const own = all.filter((each) => each.definition === definition);
-  const members = connect(all, (a, b) => belongTogether(a, b, all) || isNamed(a, b)).find((each) =>
+  const release = connectedGroups(all, (a, b) => belongTogether(a, b, all) || isNamed(a, b)).find((each) =>
     each.some((kind) => own.includes(kind)),
   );
   // A revision that was published again has gone out with its first release, and not with the one that it has returned in.
-  const found = unlessEmpty(members?.filter(({ record }) => !record.release.isReturn)) ?? own;
-  const wentWith = ({ record: { release } }: Kind, other: Kind): boolean =>
-    release.isReturn === true && release.stableWith?.includes(other.latest) === true;
+  const found = unlessEmpty(release?.filter(({ state }) => !state.isRepublished)) ?? own;
+  const wentWith = ({ state }: Kind, other: Kind): boolean =>
+    state.isRepublished === true && state.stableWith?.includes(other.latest) === true;
   return all
     .filter((each) => found.some((other) => each === other || wentWith(each, other) || wentWith(other, each)))
     .map((each) => each.definition);

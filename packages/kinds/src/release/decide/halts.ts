@@ -11,34 +11,34 @@ export interface Halt {
   readonly state: "stopped" | "refused" | "withdrawn" | "halted by an undo";
 }
 
-function concerning({ members, kinds, fleet }: Release): readonly Kind[] {
-  return fleet.kinds.filter((each) => members.includes(each) || kinds.some(({ nested }) => nested.includes(each.name)));
+function concerning({ kinds, activeKinds, snapshot }: Release): readonly Kind[] {
+  return snapshot.kinds.filter(
+    (each) => kinds.includes(each) || activeKinds.some(({ nested }) => nested.includes(each.name)),
+  );
 }
 
 export function findHalt(release: Release): Halt | undefined {
   // Stages that cannot be read might have held a nested instance back.
   const refused =
     concerning(release).find(({ refusal }) => refusal === "other") ??
-    release.fleet.kinds.find(({ hasValidStages }) => !hasValidStages);
+    release.snapshot.kinds.find(({ hasValidStages }) => !hasValidStages);
   if (refused !== undefined) return { for: "halt", by: refused, state: "refused" };
   const stopped = concerning(release).find(isStopped);
   if (stopped !== undefined) return { for: "halt", by: stopped, state: "stopped" };
-  const halted = release.kinds.find((each) => findUndone(each, release).length > 0);
+  const halted = release.activeKinds.find((each) => findUndone(each, release).length > 0);
   return halted && { for: "halt", by: halted, state: "halted by an undo" };
 }
 
 /** The kinds whose undo halts `kind`, which then needs its own `resume`. */
-export function findUndone({ record }: Kind, release: Release): readonly Kind[] {
-  return concerning(release).filter(
-    ({ isWithdrawn, latest }) => isWithdrawn && !record.release.without?.includes(latest),
-  );
+export function findUndone({ state }: Kind, release: Release): readonly Kind[] {
+  return concerning(release).filter(({ isWithdrawn, latest }) => isWithdrawn && !state.without?.includes(latest));
 }
 
 /** The pause of a nested kind counts only while that has something to roll out. */
 export function findPause(release: Release): Kind | undefined {
-  const { members, fleet } = release;
+  const { kinds, snapshot } = release;
   return concerning(release).find(
     (each) =>
-      isPaused(each) && (members.includes(each) || (isUnderWay(each) && fleet.forest.membersOf(each).some(lags))),
+      isPaused(each) && (kinds.includes(each) || (isUnderWay(each) && snapshot.forest.membersOf(each).some(lags))),
   );
 }

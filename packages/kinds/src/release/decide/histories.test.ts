@@ -6,13 +6,13 @@ import { decide, definitionOf } from "../../../../../tests/support/one-kind.ts";
 import type { RolloutStatus } from "../../definition/definition-status.ts";
 import { calendarOf } from "../stored/calendar.ts";
 import type { RolloutInstance } from "../stored/instance.ts";
-import { afterResume } from "../stored/rollout-status.ts";
+import { afterResume } from "../stored/resume.ts";
 
 const namespaces = ["a", "b", "c"];
 const [tickMs, startMs, windowMs] = [5_000, 10_000, 120_000];
 const action = fc.constantFrom("wait", "wait", "order", "delete", "edit", "pause", "hold", "approve");
 const histories = fc.record({
-  fleet: fc.array(fc.constantFrom(...namespaces), { minLength: 1, maxLength: 8 }),
+  snapshot: fc.array(fc.constantFrom(...namespaces), { minLength: 1, maxLength: 8 }),
   stages: fc.shuffledSubarray(namespaces).chain((names) =>
     fc.tuple(
       ...names.map((name) =>
@@ -37,7 +37,7 @@ interface Tenant extends Pick<RolloutInstance, "key" | "namespace"> {
   change?: RolloutInstance["change"];
 }
 
-class Fleet {
+class Snapshot {
   nowMs = 0;
   status: RolloutStatus = { revision: "new" };
   stable = "old";
@@ -51,7 +51,7 @@ class Fleet {
   /** @param lifeMs how long after its move an instance fails */
   constructor(history: History, lifeMs: number) {
     [this.#history, this.#lifeMs] = [history, lifeMs];
-    this.tenants = history.fleet.map((namespace, index) => ({
+    this.tenants = history.snapshot.map((namespace, index) => ({
       key: `${namespace}/${index}`,
       namespace,
       isPaused: false,
@@ -128,13 +128,15 @@ const numRuns = Number(process.env.SLIPWAY_RUNS ?? 400);
 
 test("a revision that breaks every instance has one down at a time, and does not become stable", () => {
   const holds = (history: History, lifeMs: number) => {
-    const fleet = new Fleet(history, lifeMs);
+    const snapshot = new Snapshot(history, lifeMs);
     for (const [name, target] of history.steps) {
-      fleet.act(name, target);
-      if (fleet.tenants.length === 0 && !fleet.status.waves) return;
-      fleet.tick();
-      expect(fleet.tenants.filter((each) => fleet.isBroken(each) && !fleet.exempt.has(each)).length).toBeLessThan(2);
-      expect(fleet.stable).toBe("old");
+      snapshot.act(name, target);
+      if (snapshot.tenants.length === 0 && !snapshot.status.waves) return;
+      snapshot.tick();
+      expect(
+        snapshot.tenants.filter((each) => snapshot.isBroken(each) && !snapshot.exempt.has(each)).length,
+      ).toBeLessThan(2);
+      expect(snapshot.stable).toBe("old");
     }
   };
   fc.assert(fc.property(histories, fc.constantFrom(0, 25_000), holds), { numRuns });
@@ -142,26 +144,26 @@ test("a revision that breaks every instance has one down at a time, and does not
 
 test("a sound revision reaches everybody, unless all who tried it are gone", () => {
   const holds = (history: History) => {
-    const fleet = new Fleet(history, Infinity);
+    const snapshot = new Snapshot(history, Infinity);
     for (const [name, target] of history.steps) {
-      fleet.act(name, target);
-      fleet.tick();
+      snapshot.act(name, target);
+      snapshot.tick();
     }
-    fleet.hold.clear();
-    for (const tenant of fleet.tenants) tenant.isPaused = false;
+    snapshot.hold.clear();
+    for (const tenant of snapshot.tenants) tenant.isPaused = false;
     const isDone = () =>
-      fleet.status.stopped?.lacksProof || fleet.tenants.length === 0
-        ? fleet.tenants.every(({ movedMs }) => movedMs === undefined)
-        : fleet.stable === "new" && fleet.tenants.every(({ movedMs }) => movedMs !== undefined);
+      snapshot.status.stopped?.lacksProof || snapshot.tenants.length === 0
+        ? snapshot.tenants.every(({ movedMs }) => movedMs === undefined)
+        : snapshot.stable === "new" && snapshot.tenants.every(({ movedMs }) => movedMs !== undefined);
     for (let ticks = 0; ticks < 500 && !isDone(); ticks++) {
-      fleet.act("approve", 0);
+      snapshot.act("approve", 0);
       // A stage whose witness is gone waits for a person.
       const isEmptied = (stage?: string) =>
-        stage && !fleet.tenants.some(({ namespace }) => stage === `name=${namespace}`);
-      if (isEmptied(fleet.status.watched?.stage)) fleet.status = afterResume(fleet.status, [], true);
-      fleet.tick();
+        stage && !snapshot.tenants.some(({ namespace }) => stage === `name=${namespace}`);
+      if (isEmptied(snapshot.status.watched?.stage)) snapshot.status = afterResume(snapshot.status, [], true);
+      snapshot.tick();
     }
-    expect(isDone(), JSON.stringify(fleet.status)).toBe(true);
+    expect(isDone(), JSON.stringify(snapshot.status)).toBe(true);
   };
   fc.assert(fc.property(histories, holds), { numRuns: numRuns / 4 });
 });

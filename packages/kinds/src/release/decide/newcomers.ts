@@ -2,8 +2,8 @@
 
 import { rolloutRecordOf } from "../../definition/rollout-record.ts";
 import { canShareTree, isUnderWay, type Kind } from "../stored/kind.ts";
-import type { Fleet } from "./release.ts";
-import { isUnproven } from "./revision-change.ts";
+import { isUnproven } from "../stored/revisions.ts";
+import type { Snapshot } from "./release.ts";
 import type { Member } from "./trees.ts";
 
 /** Returns `undefined` if the tree runs only stable revisions. The tree is not in the middle of a turn. */
@@ -18,21 +18,21 @@ export function revisionInTree(kind: Kind, parent: Member): string | undefined {
   for (const { kind: other, instance } of others) {
     const { revision, change } = instance;
     // The kinds of a release become stable one after the other.
-    const isSameRelease = other.record.release.revisions.includes(kind.latest);
+    const isSameRelease = other.state.revisions.includes(kind.latest);
     if (revision === other.stable && !(isSameRelease && isUnderWay(other))) continue;
     // An instance that was restored, or created with its revision, has noted no target.
     const together = revision === other.latest && isSameRelease;
     const taken = change?.tree?.target ?? (together ? { [kind.name]: kind.latest } : {});
-    const found = isUnproven(revision, other) ? taken[kind.name] : kind.record.release.beside?.[revision];
+    const found = isUnproven(revision, other) ? taken[kind.name] : kind.state.beside?.[revision];
     if (found !== undefined) return found;
   }
   return undefined;
 }
 
 /** For the record: an entry follows the stable revision of `kind` until the other kind has a new revision, and stays while it is in use. */
-export function besideOf(kind: Kind, { kinds }: Fleet): Readonly<Record<string, string>> | undefined {
+export function besideOf(kind: Kind, { kinds }: Snapshot): Readonly<Record<string, string>> | undefined {
   if (!kinds.some(({ nested }) => nested.includes(kind.name))) return undefined;
-  const known = kind.record.release.beside ?? {};
+  const known = kind.state.beside ?? {};
   const beside: Record<string, string> = {};
   for (const other of kinds.filter((each) => each !== kind && canShareTree(each, kind, kinds))) {
     const recorded = rolloutRecordOf(other.definition)?.instances ?? []; // a restore may bring these back

@@ -2,11 +2,11 @@
 
 import type { Turn } from "../../definition/release-record.ts";
 import { isArriving, isUnderWay, type Kind } from "../stored/kind.ts";
-import { connect } from "../stored/links.ts";
+import { connectedGroups } from "../stored/links.ts";
+import { isUnproven } from "../stored/revisions.ts";
 import type { ArrivalWait } from "./arrival.ts";
 import { isFailing } from "./blame.ts";
-import type { Membership } from "./grouping.ts";
-import { isUnproven } from "./revision-change.ts";
+import type { Grouping } from "./grouping.ts";
 import { type Settings, settingsOf } from "./settings.ts";
 import { type Forest, lags, type Member, type Tree } from "./trees.ts";
 
@@ -15,14 +15,14 @@ export interface Leader {
   readonly nowMs: number;
   /** Until then, the statuses of the instances may be those that an earlier leader has left. @default 0 */
   readonly informedMs?: number | undefined;
-  /** Since when its watches have worked. No earlier time counts against a wave. @default 0 */
+  /** Since when the leader's watches have worked. No earlier time counts against a wave. @default 0 */
   readonly watchingSinceMs?: number | undefined;
   /** Whether a member's status takes into account its children, and what it reads of the rest of its tree. @default it does */
   readonly hasSeen?: ((member: Member) => boolean) | undefined;
 }
 
-/** Some linked kinds with all their instances. */
-export interface Fleet extends Leader {
+/** All that one step looks at: some linked kinds, their trees, and the time. */
+export interface Snapshot extends Leader {
   readonly kinds: readonly Kind[];
   readonly forest: Forest;
   /** The trees that are taking a turn, each with a kind that moves in it. */
@@ -30,11 +30,11 @@ export interface Fleet extends Leader {
 }
 
 export interface Release {
-  readonly fleet: Fleet;
-  readonly members: readonly Kind[];
-  /** The members that have something to roll out. */
+  readonly snapshot: Snapshot;
   readonly kinds: readonly Kind[];
-  /** The trees with an instance of those. */
+  /** The kinds that have something to roll out. */
+  readonly activeKinds: readonly Kind[];
+  /** The trees with an instance of an active kind. */
   readonly trees: readonly Tree[];
   readonly settings: Settings;
   readonly arrival: ArrivalWait | undefined;
@@ -43,28 +43,28 @@ export interface Release {
   readonly wave: ReadonlySet<Member>;
 }
 
-export function releasesOf({ releases, waits }: Membership, fleet: Fleet): readonly Release[] {
-  const busy = fleet.kinds.filter((kind) => hasWork(kind, fleet.forest));
+export function releasesOf({ releases, waits }: Grouping, snapshot: Snapshot): readonly Release[] {
+  const busy = snapshot.kinds.filter((kind) => hasWork(kind, snapshot.forest));
   const moveTogether = (a: Kind, b: Kind): boolean =>
     releases.some((names) => names.includes(a.name) && names.includes(b.name)) ||
-    (busy.includes(a) && a !== b && catchesUpWith(a, b, fleet.forest));
-  return connect(fleet.kinds, moveTogether).map((members) => {
-    const kinds = members.filter((each) => busy.includes(each));
-    const trees = fleet.forest.trees.filter((tree) => tree.some(({ kind }) => kinds.includes(kind)));
-    const [turn] = kinds
-      .flatMap(({ record }) => record.release.turn ?? [])
+    (busy.includes(a) && a !== b && catchesUpWith(a, b, snapshot.forest));
+  return connectedGroups(snapshot.kinds, moveTogether).map((kinds) => {
+    const activeKinds = kinds.filter((each) => busy.includes(each));
+    const trees = snapshot.forest.trees.filter((tree) => tree.some(({ kind }) => activeKinds.includes(kind)));
+    const [turn] = activeKinds
+      .flatMap(({ state }) => state.turn ?? [])
       .sort((a, b) => b.number - a.number || (b.sinceMs ?? 0) - (a.sinceMs ?? 0));
-    const wave = kinds
-      .flatMap((kind) => fleet.forest.membersOf(kind, waveOf(kind, turn)))
+    const wave = activeKinds
+      .flatMap((kind) => snapshot.forest.membersOf(kind, waveOf(kind, turn)))
       // An action may have begun just as the wave took the instance.
       .filter(({ leftOut, instance, kind }) => !leftOut && (!instance.action || instance.revision === kind.latest));
-    const arrival = members.map(({ name }) => waits.get(name)).find(Boolean);
+    const arrival = kinds.map(({ name }) => waits.get(name)).find(Boolean);
     return {
-      fleet,
-      members,
+      snapshot,
       kinds,
+      activeKinds,
       trees,
-      settings: settingsOf(kinds, trees, fleet.kinds),
+      settings: settingsOf(activeKinds, trees, snapshot.kinds),
       arrival,
       turn,
       wave: new Set(wave),
@@ -72,25 +72,25 @@ export function releasesOf({ releases, waits }: Membership, fleet: Fleet): reado
   });
 }
 
-/** The keys that a kind has stored for this turn. */
-export function waveOf({ record }: Kind, turn: Turn | undefined): readonly string[] {
-  return turn !== undefined && record.release.turn?.number === turn.number ? (record.wave ?? []) : [];
+/** The keys of a kind's instances that have been told to move in this turn. */
+export function waveOf({ state }: Kind, turn: Turn | undefined): readonly string[] {
+  return turn !== undefined && state.turn?.number === turn.number ? (state.wave ?? []) : [];
 }
 
 /** A stable revision has work too, for example when a window opens or a pause ends. */
 function hasWork(kind: Kind, forest: Forest): boolean {
   if (kind.isWithdrawn || kind.refusal === "other") return false;
-  if (isUnderWay(kind) || isArriving(kind) || kind.record.waves || kind.record.stopped) return true;
+  if (isUnderWay(kind) || isArriving(kind) || kind.state.waves || kind.state.stopped) return true;
   return forest.membersOf(kind).some((each) => lags(each) || isFailing(each));
 }
 
 /** A tree that has missed the stable revisions of two kinds takes both kinds in one turn, because they may work only together. */
 function catchesUpWith(late: Kind, other: Kind, forest: Forest): boolean {
   if (isUnderWay(late)) return false;
-  if (late.record.release.turn?.target.includes(other.name)) return true;
+  if (late.state.turn?.target.includes(other.name)) return true;
   const hasMissed = ({ kind, instance: { key, revision }, leftOut }: Member): boolean => {
     if (kind !== other || leftOut !== undefined || revision === "" || isUnproven(revision, kind)) return false;
-    return revision !== kind.stable || (!isUnderWay(kind) && kind.record.wave?.includes(key) === true);
+    return revision !== kind.stable || (!isUnderWay(kind) && kind.state.wave?.includes(key) === true);
   };
   return forest.membersOf(late).some((each) => lags(each) && each.tree.some(hasMissed));
 }

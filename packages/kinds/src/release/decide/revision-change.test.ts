@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isOnTrial, revisionChangeAfter } from "./revision-change.ts";
+import { revisionChangeAfter } from "./revision-change.ts";
 
 const definition = {
   metadata: { annotations: { "slipway/withdrawn": "undone" } },
@@ -66,15 +66,4 @@ test.for([
     status: { ...status, revisionChange: revisionChangeAfter(ready as never, status, scalable) },
   };
   expect(revisionChangeAfter(written as never, statusOf("new down"), scalable)?.state).toBe(state);
-});
-
-test.for([
-  ["its rollout is complete", { revision: "old" }, false],
-  ["others wait for their windows", { revision: "old", waves: 3 }, true],
-  ["its rollout began again for others", { revision: "old", waves: 1, restartedAt: "later" }, false],
-  ["a fix has interrupted its wave", { revision: "new", interrupted: ["a/x"] }, true],
-  ["another revision rolls out", { revision: "new", waves: 3 }, false],
-] as const)("an instance on the stable revision is on trial or not if %s", ([, rollout, expected]) => {
-  const status = { revision: rollout.revision, completedRevisions: ["old"], rollout };
-  expect(isOnTrial({ key: "a/x", revision: "old" }, { apiVersion: "", kind: "", metadata: {}, status })).toBe(expected);
 });

@@ -1,74 +1,14 @@
-/** Decides whether a revision is to blame for an instance that is not ready. */
+/** What an instance notes about its move in `status.revisionChange`. `blame.ts` later judges by that note. */
 
 import { conditionOf, type JsonObject, jsonEquals, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
-import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
+import { statusOf } from "../../definition/definition-status.ts";
 import { controllerStatusFields } from "../../definition/status-schema.ts";
 import { haveSameChildren } from "../../record/child-fields.ts";
 import { type RevisionChange, specHashOf, type TreeNote } from "../../record/revision-change.ts";
-import { type RolloutInstance, rolloutInstanceOf } from "../stored/instance.ts";
-import { lastCompleted } from "./assignment.ts";
-
-export interface RevisionHistory {
-  /** The revision that new instances get. */
-  readonly stable: string;
-  /** The revisions whose rollout was completed. @default only the stable one */
-  readonly completed?: readonly string[] | undefined;
-  /** @default none */
-  readonly withdrawn?: readonly string[] | undefined;
-  /** The instances that were still on their way to the stable revision when another was published. @default none */
-  readonly interrupted?: readonly string[] | undefined;
-}
-
-export function historyOf(definition: KubernetesObject): RevisionHistory {
-  const { revision = "", completedRevisions: completed, rollout } = statusOf(definition);
-  return {
-    stable: lastCompleted(definition) ?? revision,
-    completed,
-    withdrawn: withdrawnOf(definition),
-    interrupted: rollout?.interrupted,
-  };
-}
-
-/** Whether a revision is still being rolled out, was abandoned on the way, or is withdrawn. */
-export function isUnproven(revision: string, { stable, completed, withdrawn }: RevisionHistory): boolean {
-  if (revision === "" || revision === stable) return false;
-  return !completed?.includes(revision) || withdrawn?.includes(revision) === true;
-}
-
-/** Whether the stable revision was replaced before this instance had proved it. */
-export function isInterrupted(key: string, revision: string, { stable, interrupted = [] }: RevisionHistory): boolean {
-  return revision === stable && interrupted.includes(key);
-}
-
-/** Whether a rollout still answers for an instance. That of a stable revision does so while others wait for their windows. */
-export function isOnTrial(
-  { key, revision, change }: Pick<RolloutInstance, "key" | "revision" | "change">,
-  definition: KubernetesObject,
-): boolean {
-  const [history, { rollout }] = [historyOf(definition), statusOf(definition)];
-  if (isUnproven(revision, history) || isInterrupted(key, revision, history) || rollout?.wave?.includes(key))
-    return true;
-  return rollout?.revision === revision && Boolean(rollout.waves) && rollout.restartedAt === change?.rollout;
-}
-
-/** Whether an instance is down since an unproven revision has changed it. It may have left that revision meanwhile. */
-export function isBroken(instance: RolloutInstance, history: RevisionHistory): boolean {
-  return !instance.isReady && (isRecovering(instance, history) || hasUnprovenChange(instance, history));
-}
-
-export function isRecovering({ change }: RolloutInstance, { stable }: RevisionHistory): boolean {
-  return change?.state === "Recovering" && change.stable === stable;
-}
-
-/**
- * A restored instance has no record of its change, and neither has one that an earlier release has moved. Only a wave can have
- * given it an unproven revision, so it counts as changed. A withdrawn revision may instead be the one that it was created with.
- */
-export function hasUnprovenChange({ key, revision, change }: RolloutInstance, history: RevisionHistory): boolean {
-  if (isInterrupted(key, revision, history)) return change?.state === "Changed";
-  if (!isUnproven(revision, history)) return false;
-  return change === undefined ? !history.withdrawn?.includes(revision) : change.state === "Changed";
-}
+import { rolloutInstanceOf } from "../stored/instance.ts";
+import type { RevisionHistory } from "../stored/revisions.ts";
+import { isUnproven, revisionHistoryOf } from "../stored/revisions.ts";
+import { hasUnprovenChange, isBroken } from "./blame.ts";
 
 /**
  * The `revisionChange` that belongs into `status`, which is about to replace the status of `instance`.
@@ -81,7 +21,7 @@ export function revisionChangeAfter(
   definition: KubernetesObject,
   treeOf: () => TreeNote | undefined = () => undefined,
 ): RevisionChange | undefined {
-  const [before, history] = [rolloutInstanceOf(instance), historyOf(definition)];
+  const [before, history] = [rolloutInstanceOf(instance), revisionHistoryOf(definition)];
   const found =
     before.revision === "" || before.revision === textAt(status, "revision")
       ? changeWithoutMove(instance, status, history, treeOf)
@@ -125,7 +65,11 @@ function changeByMove(
   definition: KubernetesObject,
   tree: TreeNote | undefined,
 ): RevisionChange {
-  const [before, present, history] = [rolloutInstanceOf(instance), objectAt(instance, "status"), historyOf(definition)];
+  const [before, present, history] = [
+    rolloutInstanceOf(instance),
+    objectAt(instance, "status"),
+    revisionHistoryOf(definition),
+  ];
   const isReady = isReadyIn(instance, status);
   const rollout = statusOf(definition).rollout?.restartedAt;
   const origin = rollout === undefined ? {} : { rollout };
@@ -149,6 +93,7 @@ function isReadyIn(instance: KubernetesObject, status: JsonObject): boolean {
   return conditionOf({ ...instance, status }, "Ready")?.status === "True";
 }
 
+/** The fields of a status that the kind's own code has returned. */
 export function authorsFieldsOf({ revisionChange: _, ...status }: JsonObject): JsonObject {
   return Object.fromEntries(Object.entries(status).filter(([name]) => !Object.hasOwn(controllerStatusFields, name)));
 }

@@ -3,7 +3,7 @@
  *
  *     definitions, instances, decisions, records, the time ──▶ target ──▶ standing ──▶ step ──▶ statuses
  *
- * `target.ts`, `standing.ts`, `step.ts`, `stages.ts` and `waves.ts` say who moves next, and why. `trial.ts` and
+ * `target.ts`, `standing.ts`, `step.ts`, `stages.ts` and `waves.ts` say who moves next, and why. `round.ts` and
  * `verification.ts` add the verifications.
  */
 
@@ -12,7 +12,7 @@ import type { VerificationRequest } from "../../record/verifications.ts";
 import type { FindNamespace } from "../stored/calendar.ts";
 import { isStopped, type Kind, type KindFacts, kindsOf } from "../stored/kind.ts";
 import { nameOf } from "../stored/links.ts";
-import { membershipOf } from "./grouping.ts";
+import { groupIntoReleases } from "./grouping.ts";
 import { type Leader, type Release, releasesOf } from "./release.ts";
 import { type Standing, standingOf } from "./standing.ts";
 import { nextStep } from "./step.ts";
@@ -41,16 +41,16 @@ export interface Scheduled {
 export function schedule(linked: readonly KindFacts[], cluster: Cluster): readonly Scheduled[] {
   const stored = kindsOf(linked, cluster.findNamespace, cluster.nowMs);
   const unlinked = cluster.definitions?.filter((each) => !stored.some(({ name }) => name === nameOf(each))) ?? [];
-  const membership = membershipOf(stored, [...linked.map(({ definition }) => definition), ...unlinked]);
+  const grouping = groupIntoReleases(stored, [...linked.map(({ definition }) => definition), ...unlinked]);
   const taken = new Map<Tree, Kind>();
-  const releases = releasesOf(membership, {
+  const releases = releasesOf(grouping, {
     ...cluster,
-    kinds: membership.kinds,
-    forest: new Forest(membership.kinds),
+    kinds: grouping.kinds,
+    forest: new Forest(grouping.kinds),
     taken,
   });
-  for (const { turn, kinds, wave, arrival } of releases)
-    if (turn?.sinceMs !== undefined && arrival === undefined && !kinds.some(isStopped))
+  for (const { turn, activeKinds, wave, arrival } of releases)
+    if (turn?.sinceMs !== undefined && arrival === undefined && !activeKinds.some(isStopped))
       for (const { tree, kind } of wave) taken.set(tree, kind);
 
   return releases.map((release) => {
@@ -58,7 +58,7 @@ export function schedule(linked: readonly KindFacts[], cluster: Cluster): readon
     const step = nextStep(release, standings);
     if (step.do === "move") for (const { tree, kind } of step.members) taken.set(tree, kind);
     if (step.do === "wait" && step.for === "verification")
-      for (const { tree } of step.trials) taken.set(tree, release.kinds[0] as Kind); // a release that waits has one
+      for (const { tree } of step.rounds) taken.set(tree, release.activeKinds[0] as Kind); // a release that waits has one
     return { release, standings, step, requests: requestsOf(release, step, standings) };
   });
 }

@@ -1,11 +1,11 @@
 /** The stages and limits of a release. They come from its own kinds, and from the kinds whose instances nest theirs. */
 
+import type { RolloutSettings } from "../../definition/kind-definition.ts";
 import { progressDeadlineSecondsOf, type RolloutStage } from "../../definition/kind-definition.ts";
-import { covers, haste } from "../stored/approvals.ts";
-import { idOf, stagesOf } from "../stored/calendar.ts";
+import { isApproved, nowFlag } from "../stored/approvals.ts";
+import { stageIdOf, stagesOf } from "../stored/calendar.ts";
 import { isUnderWay, type Kind } from "../stored/kind.ts";
 import type { Member, Tree } from "./trees.ts";
-import { maxWaveOf } from "./wave-size.ts";
 
 export interface Settings {
   /** The longest list. It has one stage if no kind declares any. */
@@ -15,7 +15,7 @@ export interface Settings {
   readonly minReadySeconds: number;
   readonly deadlineSeconds: number;
   /** Whether `approve --now` has lifted waits and windows. */
-  readonly isHurried: boolean;
+  readonly isApprovedNow: boolean;
 }
 
 export function settingsOf(kinds: readonly Kind[], trees: readonly Tree[], all: readonly Kind[]): Settings {
@@ -24,7 +24,7 @@ export function settingsOf(kinds: readonly Kind[], trees: readonly Tree[], all: 
     for (const { kind, ancestors } of tree)
       if (kinds.includes(kind)) for (const each of ancestors) governing.add(each.kind);
   const settings = all.filter((each) => governing.has(each)).map((each) => each.settings);
-  const isHurried = ({ latest }: Kind): boolean => all.some(({ record }) => covers(record, haste, latest));
+  const isHurried = ({ latest }: Kind): boolean => all.some(({ state }) => isApproved(state, nowFlag, latest));
   const waiting = kinds.every(({ isSaved }) => isSaved) ? kinds.map((each) => each.settings) : settings;
   return {
     stages: settings.map(stagesOf).reduce((found, list) => (list.length >= found.length ? list : found), [{}]),
@@ -32,7 +32,7 @@ export function settingsOf(kinds: readonly Kind[], trees: readonly Tree[], all: 
     maxWave: Math.min(...settings.map(maxWaveOf)),
     minReadySeconds: Math.max(0, ...waiting.map(({ minReadySeconds = 0 }) => minReadySeconds)),
     deadlineSeconds: Math.max(0, ...settings.map(progressDeadlineSecondsOf)),
-    isHurried: (kinds.some(isUnderWay) ? kinds.filter(isUnderWay) : kinds).every(isHurried),
+    isApprovedNow: (kinds.some(isUnderWay) ? kinds.filter(isUnderWay) : kinds).every(isHurried),
   };
 }
 
@@ -61,8 +61,8 @@ export interface AwaitedApproval {
 export function approvalsAwaitedBy(member: Member): readonly AwaitedApproval[] {
   return lineOf(member).flatMap(({ kind }) => {
     const stage = stageIn(kind, member);
-    const lacks = stage.approval && !covers(kind.record, idOf(stage), member.kind.latest);
-    return lacks ? { by: kind, stage: idOf(stage), of: member.kind } : [];
+    const lacks = stage.approval && !isApproved(kind.state, stageIdOf(stage), member.kind.latest);
+    return lacks ? { by: kind, stage: stageIdOf(stage), of: member.kind } : [];
   });
 }
 
@@ -72,4 +72,8 @@ function lineOf(member: Member): readonly Member[] {
 
 function stageIn({ settings, calendar }: Kind, { instance }: Member): RolloutStage {
   return stagesOf(settings)[calendar.stageOf(instance.namespace)] ?? {};
+}
+
+export function maxWaveOf({ maxWave = 50 }: RolloutSettings): number {
+  return maxWave;
 }

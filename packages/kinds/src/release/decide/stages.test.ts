@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { decide, definitionOf } from "../../../../../tests/support/one-kind.ts";
+import { nextApproval } from "../../operations/next-approval.ts";
 import type { RolloutInstance } from "../stored/instance.ts";
 import type { KindFacts } from "../stored/kind.ts";
-import { afterResume } from "../stored/rollout-status.ts";
+import { afterResume } from "../stored/resume.ts";
 import { dueTimes, findUnprovable } from "../view/forecast.ts";
-import { nextApproval } from "../view/gate-status.ts";
 
 const nowMs = Date.parse("2027-01-01T12:00Z");
 const stages = [
@@ -93,7 +93,7 @@ test.for([
   ["an edit does not end that time", "a/1 new down Edited, b/1, c/1 new", watched(1), "holds"],
   ["a stage needs approval", "b/1 new, c/1", {}, "Approval"],
   ["it has it", "b/1 new, c/1", { approved: ["*"] }, "c/1"],
-  ["haste skips waits and windows", "a/1 new, b-odd/1", { isHurried: true }, "b-odd/1"],
+  ["nowFlag skips waits and windows", "a/1 new, b-odd/1", { isHurried: true }, "b-odd/1"],
   ["but no approval", "c/1", { isHurried: true }, "Approval"],
   ["an unproved stage waits for its window", "a-shut/1, b/1", {}, "Window"],
   ["an unreadable window holds", "a-odd/1", {}, "Window"],
@@ -170,7 +170,8 @@ test("approving twice does not open a second stage", () => {
 });
 
 test("an instance says when it is due", () => {
-  expect(Object.fromEntries(dueTimes(write(given("a/1, a-shut/1, c/1", { stage: 1 }))))).toEqual({
+  const { kind, status, scheduled } = write(given("a/1, a-shut/1, c/1", { stage: 1 }));
+  expect(Object.fromEntries(dueTimes(kind, status, scheduled))).toEqual({
     "a-shut/1": "The update is due in the maintenance window of Namespace a-shut, which opens at 2027-01-02T02:00:00Z",
     "c/1": "The update is due in stage 3, after an approval",
   });

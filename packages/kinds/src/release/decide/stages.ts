@@ -1,15 +1,14 @@
 /** The way of a release through its stages: who may move in each, and what it has to prove before the next begins. */
 
 import { byCodeUnit } from "@slipway/objects";
-import { idOf } from "../stored/calendar.ts";
+import { stageIdOf } from "../stored/calendar.ts";
 import { isUnderWay, type Kind, needsProof } from "../stored/kind.ts";
-import { isSkipped } from "./assignment.ts";
 import { isAffected, isSettling } from "./blame.ts";
 import { type Release, waveOf } from "./release.ts";
 import { waitSecondsOf } from "./settings.ts";
 import type { Behind, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
-import { hasMoved, type Member } from "./trees.ts";
+import { hasMoved, isSkippedBy, type Member } from "./trees.ts";
 import { awaitPostponed, verifyAndBegin, verifyMoved } from "./verification-steps.ts";
 
 type Standings = readonly Standing[];
@@ -22,7 +21,7 @@ export function takeStages(release: Release, all: Standings): Step {
     if (step !== undefined) return { ...step, stage };
   }
   const later = all.filter((each) => each.is === "behind");
-  const step = awaitOthers(release) ?? release.kinds.map((kind) => demandProof(kind, release, all)).find(Boolean);
+  const step = awaitOthers(release) ?? release.activeKinds.map((kind) => demandProof(kind, release, all)).find(Boolean);
   return { ...(step ?? { do: "complete", later }), stage: Infinity };
 }
 
@@ -34,33 +33,33 @@ function moveStage(release: Release, standings: Standings, all: Standings): Step
   const check = checkDue(release, due);
   if (check !== undefined) return check;
 
-  const early = release.kinds.map((kind) => awaitEarlyCanary(kind, release, all)).find(Boolean);
+  const early = release.activeKinds.map((kind) => awaitEarlyCanary(kind, release, all)).find(Boolean);
   if (early !== undefined) {
     const stalled = due.filter(({ tree }) => tree.some(({ instance }) => instance.stall)); // the release may be what they lack
     return stalled.length === 0 ? early : verifyAndBegin(release, stalled, standings, all);
   }
   // Nobody watches the turn of a tree that is not ready, so one that is about to be ready is awaited as the canary.
   // The only tree moves at once, because the release may be what it lacks.
-  const isAlone = all.length === 1 && !release.kinds.some(({ record }) => record.waves);
-  const unproved = isAlone ? [] : release.kinds.filter((kind) => lacksProof(kind, standings));
+  const isAlone = all.length === 1 && !release.activeKinds.some(({ state }) => state.waves);
+  const unproved = isAlone ? [] : release.activeKinds.filter((kind) => lacksProof(kind, standings));
   const settled = due.filter((each) => !each.isSettling || !wouldTry(each, unproved));
   if (settled.length > 0) return verifyAndBegin(release, settled, standings, all);
   return { do: "wait", for: "settling", trees: due, as: "canary" };
 }
 
 /** The changes and verifications of a tree decide on its turn, so a leader checks those that are new, edited or unknown to it. */
-function checkDue({ kinds }: Release, due: readonly Behind[]): Step | undefined {
+function checkDue({ activeKinds }: Release, due: readonly Behind[]): Step | undefined {
   const unknown = due.flatMap(({ target }) =>
     target.lagging.filter(({ kind, instance }) => kind.isUnchecked?.(instance.key)),
   );
-  const kind = kinds.find((each) => unknown.some((member) => member.kind === each));
+  const kind = activeKinds.find((each) => unknown.some((member) => member.kind === each));
   return kind && { do: "check", kind, keys: keysOf(unknown.filter((each) => each.kind === kind)), mayReject: false };
 }
 
 /** A tree that may just have been starting when it got the revision is the canary, until another has proved that. */
 function awaitEarlyCanary(kind: Kind, release: Release, all: Standings): Step | undefined {
-  const { tried } = kind.record;
-  const [canary] = tried?.wasSettling && !isWaived(release) ? release.fleet.forest.membersOf(kind, [tried.key]) : [];
+  const { canary: tried } = kind.state;
+  const [canary] = tried?.wasSettling && !isWaived(release) ? release.snapshot.forest.membersOf(kind, [tried.key]) : [];
   if (canary === undefined || !hasMoved(canary) || canary.instance.trouble?.reason === "RenderFailed") return undefined;
   if (
     !lacksProof(
@@ -76,7 +75,9 @@ function awaitEarlyCanary(kind: Kind, release: Release, all: Standings): Step | 
 
 /** What keeps the release from going on to the next stage. One that has nobody who could prove it is passed over. */
 function leaveStage(release: Release, stage: number, standings: Standings): Step | undefined {
-  const kinds = release.kinds.filter((kind) => isUnderWay(kind) && !kind.isSaved && !hasPassed(kind, stage, release));
+  const kinds = release.activeKinds.filter(
+    (kind) => isUnderWay(kind) && !kind.isSaved && !hasPassed(kind, stage, release),
+  );
   if (kinds.length === 0) return undefined;
   const unproved = kinds.filter((kind) => !hasProof(kind, standings));
   // A tree that waits for its window or an action holds up nobody once the stage is proved.
@@ -92,34 +93,34 @@ function leaveStage(release: Release, stage: number, standings: Standings): Step
 
 /** The `waitSeconds` of a stage count only while it has its proofs. At their end, its trees run their verifications again. */
 function watch(release: Release, stage: number, standings: Standings, kinds: readonly Kind[]): Step | undefined {
-  const { settings, fleet } = release;
-  if (settings.isHurried || !settings.hasStages) return undefined;
-  const id = idOf(settings.stages[stage] ?? {});
-  const lost = kinds.find((kind) => kind.record.watched?.stage === id && !hasProof(kind, standings));
+  const { settings, snapshot } = release;
+  if (settings.isApprovedNow || !settings.hasStages) return undefined;
+  const id = stageIdOf(settings.stages[stage] ?? {});
+  const lost = kinds.find((kind) => kind.state.watched?.stage === id && !hasProof(kind, standings));
   if (lost !== undefined) return { do: "wait", for: "witness", kind: lost, keys: keysOf(owedBy(lost, standings)) };
 
   const proved = kinds.filter((kind) => hasProof(kind, standings));
   // The wait goes on although the tree that has asked for it is gone.
-  const begun = kinds.some(({ record }) => record.watched?.stage === id) ? settings.stages[stage]?.waitSeconds : 0;
+  const begun = kinds.some(({ state }) => state.watched?.stage === id) ? settings.stages[stage]?.waitSeconds : 0;
   const seconds = standings.reduce((most, { members }) => Math.max(most, ...members.map(waitSecondsOf)), begun ?? 0);
   if (proved.length === 0 || seconds === 0) return undefined;
   const times = proved.map(
-    ({ record: { watched } }) => (watched?.stage === id && Date.parse(watched.since ?? "")) || fleet.nowMs,
+    ({ state: { watched } }) => (watched?.stage === id && Date.parse(watched.since ?? "")) || snapshot.nowMs,
   );
   const sinceMs = Math.max(...times);
   const untilMs = Math.ceil(sinceMs / 1000 + seconds) * 1000;
-  if (untilMs > fleet.nowMs) return { do: "wait", for: "watch", kinds: proved, sinceMs, untilMs };
+  if (untilMs > snapshot.nowMs) return { do: "wait", for: "watch", kinds: proved, sinceMs, untilMs };
   return verifyMoved(release, standings, untilMs) ?? awaitPostponed(release, standings, untilMs);
 }
 
 /** A proof that has become ready outside a watched turn has to stay so too. One that another release is restarting may come back. */
-function awaitSteady(kind: Kind, { settings, fleet }: Release, standings: Standings): Step | undefined {
+function awaitSteady(kind: Kind, { settings, snapshot }: Release, standings: Standings): Step | undefined {
   const isFresh = ({ instance }: Member): boolean =>
-    settings.minReadySeconds > 0 && (instance.readySinceMs ?? 0) + settings.minReadySeconds * 1000 > fleet.nowMs;
+    settings.minReadySeconds > 0 && (instance.readySinceMs ?? 0) + settings.minReadySeconds * 1000 > snapshot.nowMs;
   const isRestarting = ({ is, tree, members }: Standing): boolean =>
     is === "failed" &&
     members.some((each) => each.kind === kind && each.instance.change?.tree?.was === "Ready" && isAffected(each)) &&
-    (fleet.taken.has(tree) || isSettling(tree, fleet.nowMs));
+    (snapshot.taken.has(tree) || isSettling(tree, snapshot.nowMs));
   const proofs = standings.filter((each) => proves(each, kind));
   if (proofs.some(({ tree }) => !tree.some(isFresh))) return undefined;
   const trees = proofs.length > 0 ? proofs : standings.filter(isRestarting);
@@ -127,24 +128,16 @@ function awaitSteady(kind: Kind, { settings, fleet }: Release, standings: Standi
 }
 
 /** A release becomes stable after those that it follows, and after its skipped instances have returned to what is stable now. */
-function awaitOthers({ kinds, fleet }: Release): Step | undefined {
-  const earlier = fleet.kinds.find(
-    ({ name, record }) =>
-      !record.release.awaitsProof &&
-      kinds.some((each) => needsProof(each) && each.record.release.follows?.includes(name)),
+function awaitOthers({ activeKinds, snapshot }: Release): Step | undefined {
+  const earlier = snapshot.kinds.find(
+    ({ name, state }) =>
+      !state.awaitsProof && activeKinds.some((each) => needsProof(each) && each.state.follows?.includes(name)),
   );
   if (earlier !== undefined) return { do: "wait", for: "release", kind: earlier };
   const isReturning = ({ kind, instance, tree }: Member): boolean =>
-    instance.isActive && instance.revision === kind.latest && isSkippedBy(kinds, tree);
-  const waits = kinds.some((kind) => isUnderWay(kind) && fleet.forest.membersOf(kind).some(isReturning));
+    instance.isActive && instance.revision === kind.latest && isSkippedBy(activeKinds, tree);
+  const waits = activeKinds.some((kind) => isUnderWay(kind) && snapshot.forest.membersOf(kind).some(isReturning));
   return waits ? { do: "wait", for: "return" } : undefined;
-}
-
-export function isSkippedBy(kinds: readonly Kind[], tree: readonly Member[]): boolean {
-  return tree.some(
-    ({ kind, instance, leftOut }) =>
-      leftOut !== undefined && kinds.includes(kind) && isSkipped(instance.key, kind.record),
-  );
 }
 
 /** A release becomes stable only if each of its kinds has a proof, or changes nobody. */
@@ -157,8 +150,8 @@ function demandProof(kind: Kind, release: Release, all: Standings): Step | undef
   const lost = findLost(kind, release, all);
   if (lost.length > 0) return { do: "stop", why: "lost", kind, keys: lost };
 
-  const members = release.fleet.forest.membersOf(kind).filter(({ leftOut }) => leftOut !== "deleted");
-  const [owed, { tried }] = [owedBy(kind, all), kind.record];
+  const members = release.snapshot.forest.membersOf(kind).filter(({ leftOut }) => leftOut !== "deleted");
+  const [owed, { canary: tried }] = [owedBy(kind, all), kind.state];
   if (owed.length === 0 && tried !== undefined && !keysOf(members).includes(tried.key))
     return { do: "wait", for: "proof", kind, keys: [tried.key], areDeleted: true };
   // A render that fails changes no child, so one tenant's bad spec does not hold up a revision that is harmless to the others.
@@ -168,11 +161,11 @@ function demandProof(kind: Kind, release: Release, all: Standings): Step | undef
 }
 
 /** The last instances that were chosen to prove a revision, and were deleted, paused or held first. */
-export function findLost(kind: Kind, { turn, fleet }: Release, all: Standings): readonly string[] {
-  const { lost = [] } = kind.record;
+export function findLost(kind: Kind, { turn, snapshot }: Release, all: Standings): readonly string[] {
+  const { lost = [] } = kind.state;
   if (!lacksProof(kind, all)) return lost; // a proof may not last, so it clears nobody
   const isLost = (key: string): boolean => {
-    const [member] = fleet.forest.membersOf(kind, [key]);
+    const [member] = snapshot.forest.membersOf(kind, [key]);
     if (member === undefined) return !kind.unaffected?.has(key);
     return isAffected(member) && (member.leftOut !== undefined || (lost.includes(key) && !member.instance.action));
   };
@@ -192,12 +185,12 @@ function proves(standing: Standing, kind: Kind): boolean {
 }
 
 /** `resume` does without a proof by excusing instances. */
-function isWaived({ kinds }: Release): boolean {
-  return kinds.some((kind) => isUnderWay(kind) && kind.record.excused?.length);
+function isWaived({ activeKinds }: Release): boolean {
+  return activeKinds.some((kind) => isUnderWay(kind) && kind.state.excused?.length);
 }
 
-export function hasPassed({ record }: Kind, stage: number, { settings }: Release): boolean {
-  return record.passed?.includes(idOf(settings.stages[stage] ?? {})) === true;
+export function hasPassed({ state }: Kind, stage: number, { settings }: Release): boolean {
+  return state.passed?.includes(stageIdOf(settings.stages[stage] ?? {})) === true;
 }
 
 /** The instances that could prove a revision if they were ready and free to move. */

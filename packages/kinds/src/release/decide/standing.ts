@@ -2,23 +2,24 @@
 
 import type { Turn } from "../../definition/release-record.ts";
 import { isUnderWay, type Kind } from "../stored/kind.ts";
+import { isUnproven } from "../stored/revisions.ts";
 import {
   changeOf,
-  findBreaker,
+  findBlamed,
   findRegression,
   isAffected,
   isExcused,
   isFailing,
   isSettling,
-  judgesOf,
+  mustBeReadyAfter,
 } from "./blame.ts";
+import { comesAfter } from "./order.ts";
 import type { Release } from "./release.ts";
-import { isUnproven } from "./revision-change.ts";
 import { stageOf } from "./settings.ts";
 import { type Gate, gatesOf, type Target, targetOf, targetWith } from "./target.ts";
-import { comesAfter, hasMoved, isAiling, isDown, type Member, membersWhere, type Tree, unservedIn } from "./trees.ts";
-import { regressionsOf, type Verifier } from "./verification-results.ts";
-import { isPassed, type Trial, trialAfter, trialBefore } from "./verification-rounds.ts";
+import { hasMoved, isDown, isOutOfService, lostRightsIn, type Member, membersWhere, type Tree } from "./trees.ts";
+import { type MemberVerification, regressionsOf } from "./verification-results.ts";
+import { isPassed, type Round, roundAfter, roundBefore } from "./verification-rounds.ts";
 
 interface Placed {
   readonly tree: Tree;
@@ -27,7 +28,7 @@ interface Placed {
   /** An index into the stages of the release. */
   readonly stage: number;
   /** The verifications that the release owes it: before its turn if it is behind, and afterwards if it has the release. */
-  readonly trial?: Trial | undefined;
+  readonly round?: Round | undefined;
 }
 
 /** The tree has yet to take its turn. */
@@ -65,7 +66,7 @@ export interface Failed extends Placed {
   readonly member: Member;
   readonly cause: Member;
   /** Present if the cause is ready, and this verification of it has failed. */
-  readonly verifier?: Verifier | undefined;
+  readonly verification?: MemberVerification | undefined;
 }
 
 export type Standing =
@@ -77,13 +78,13 @@ export type Standing =
   | Failed;
 
 export function standingOf(tree: Tree, release: Release): Standing {
-  const members = membersWhere(tree, ({ kind }) => release.kinds.includes(kind));
+  const members = membersWhere(tree, ({ kind }) => release.activeKinds.includes(kind));
   const placed = { tree, members, stage: stageOf(members, release.settings) };
   if (members.every(({ leftOut }) => leftOut !== undefined)) return { is: "leftOut", ...placed };
   const underWay = moving(placed, release) ?? behind(placed, release);
   if (underWay !== undefined) return underWay;
-  const trial = trialAfter(tree, members, release);
-  const moved = trial === undefined ? placed : { ...placed, trial };
+  const round = roundAfter(tree, members, release);
+  const moved = round === undefined ? placed : { ...placed, round };
   return failed(moved, release) ?? updated(moved);
 }
 
@@ -93,7 +94,7 @@ function moving(placed: Placed, release: Release): Moving | undefined {
   const wave = members.filter((each) => release.wave.has(each));
   if (turn === undefined || wave.length === 0) return undefined;
   // A member that has appeared just before the turn may lack even a stable revision.
-  const kinds = release.kinds.filter((kind) => turn.target.includes(kind.name) || !isUnderWay(kind));
+  const kinds = release.activeKinds.filter((kind) => turn.target.includes(kind.name) || !isUnderWay(kind));
   const target = targetWith(kinds, tree, false);
   if (target.lagging.length === 0 && wave.some(isEdited)) return undefined;
   // A turn outlasts its window, but ends at an action.
@@ -120,9 +121,11 @@ interface Progress extends Pick<Moving, "tree" | "wave" | "lagging"> {
 type Waiting = Pick<Moving, "awaited" | "stalled">;
 
 /** First, the members of the wave have to take their revisions and become ready. */
-function awaitMoved({ health, wave, watched, lagging }: Progress, { fleet }: Release): Waiting | undefined {
+function awaitMoved({ health, wave, watched, lagging }: Progress, { snapshot }: Release): Waiting | undefined {
   const hasStalled = (each: Member): boolean =>
-    hasMoved(each) && each.instance.stall !== undefined && (each.tree.length === 1 || fleet.hasSeen?.(each) !== false);
+    hasMoved(each) &&
+    each.instance.stall !== undefined &&
+    (each.tree.length === 1 || snapshot.hasSeen?.(each) !== false);
   // In a broken tree, a member may be down for the sake of another kind, whose fix has yet to come or to work.
   const others = (member: Member, some: readonly Member[]): readonly Member[] =>
     health === "broken" ? some.filter(({ kind }) => kind !== member.kind) : [];
@@ -142,10 +145,10 @@ function awaitMoved({ health, wave, watched, lagging }: Progress, { fleet }: Rel
 function awaitTree({ tree, health, wave, watched, lagging }: Progress, release: Release): Waiting {
   const isOneKind = new Set([...wave, ...lagging].map(({ kind }) => kind)).size === 1;
   if (lagging.length > 0 && !(health === "ready" && isOneKind)) return { awaited: [] };
-  const judges = [...new Set(watched.flatMap(judgesOf))].filter(({ instance }) => instance.isActive);
+  const judges = [...new Set(watched.flatMap(mustBeReadyAfter))].filter(({ instance }) => instance.isActive);
   const unseen =
     judges.length > 1 && !release.turn?.isSettled
-      ? judges.filter((each) => release.fleet.hasSeen?.(each) === false)
+      ? judges.filter((each) => release.snapshot.hasSeen?.(each) === false)
       : [];
   const down = judges.filter(isDown);
   // A stall that may be older than the last move gets until the deadline.
@@ -160,12 +163,12 @@ function awaitTree({ tree, health, wave, watched, lagging }: Progress, release: 
 function findRecovering(
   tree: Tree,
   wave: readonly Member[],
-  { kinds, turn, settings, fleet }: Release,
+  { activeKinds, turn, settings, snapshot }: Release,
 ): readonly Member[] {
-  const isTried = kinds.some(({ record }) =>
-    record.release.mends?.some(({ root }) => root === tree[0].instance.specId),
+  const isTried = activeKinds.some(({ state }) =>
+    state.triedAsFix?.some(({ root }) => root === tree[0].instance.specId),
   );
-  if (!isTried || (turn?.sinceMs ?? 0) + settings.deadlineSeconds * 1000 <= fleet.nowMs) return [];
+  if (!isTried || (turn?.sinceMs ?? 0) + settings.deadlineSeconds * 1000 <= snapshot.nowMs) return [];
   const causes = tree.filter((each) => isDown(each) && !each.children.some(isDown));
   const mayRecover = (each: Member): boolean =>
     each.instance.stall === undefined || (!wave.includes(each) && wave.some((moved) => comesAfter(each, moved)));
@@ -178,17 +181,17 @@ function behind(placed: Placed, release: Release): Behind | undefined {
   if (target.lagging.length === 0) return undefined;
   // A tree that cannot take the rest now has failed if a member is down with what it has taken.
   if (!target.isUrgent && members.some((each) => isDown(each) && isFailing(each))) return undefined;
-  const breaker = findBreaker(tree)?.kind;
-  const isOwn = breaker !== undefined && release.members.includes(breaker);
+  const blamed = findBlamed(tree)?.kind;
+  const isOwn = blamed !== undefined && release.kinds.includes(blamed);
   // A member whose code is no longer served is watched like a ready one, if this turn replaces that code.
   const staysDown = (each: Member): boolean =>
-    isAiling(each) || unservedIn(each).some((one) => !target.lagging.includes(one));
-  const health = isOwn ? "broken" : breaker !== undefined || tree.some(staysDown) ? "down" : "ready";
-  const trial = trialBefore(tree, target, release);
+    isOutOfService(each) || lostRightsIn(each).some((one) => !target.lagging.includes(one));
+  const health = isOwn ? "broken" : blamed !== undefined || tree.some(staysDown) ? "down" : "ready";
+  const round = roundBefore(tree, target, release);
   const gates = gatesOf(tree, target, release);
   // As with a window, neither haste nor a stalled tree waits for a run that has had no result.
-  const mayWait = !release.settings.isHurried && tree.every(({ instance }) => instance.stall === undefined);
-  const verifier = mayWait ? trial?.verifiers.find(({ postponed }) => postponed) : undefined;
+  const mayWait = !release.settings.isApprovedNow && tree.every(({ instance }) => instance.stall === undefined);
+  const verification = mayWait ? round?.verifications.find(({ postponed }) => postponed) : undefined;
   return {
     is: "behind",
     tree,
@@ -196,41 +199,53 @@ function behind(placed: Placed, release: Release): Behind | undefined {
     stage,
     target,
     health,
-    brokenBy: isOwn ? undefined : breaker,
-    isSettling: health !== "ready" && isSettling(tree, release.fleet.nowMs),
-    trial,
-    gates: verifier === undefined ? gates : [...gates, { is: "verification", verifier }],
+    brokenBy: isOwn ? undefined : blamed,
+    isSettling: health !== "ready" && isSettling(tree, release.snapshot.nowMs),
+    round,
+    gates: verification === undefined ? gates : [...gates, { is: "verification", verification }],
   };
 }
 
 function failed(placed: Placed, release: Release): Failed | undefined {
   const { tree, members } = placed;
-  const down = tree.find(isDown) ?? (tree[0].ancestors.length > 0 ? members.flatMap(judgesOf).find(isDown) : undefined);
+  const down =
+    tree.find(isDown) ?? (tree[0].ancestors.length > 0 ? members.flatMap(mustBeReadyAfter).find(isDown) : undefined);
   const [regression] = regressionsOf(tree);
   const hurt = down ?? regression?.member;
   if (hurt === undefined) return undefined;
   const blaming = (blame: Failed["blame"], member: Member): Failed => {
-    const judge = judgesOf(member).find(isDown);
-    const verifier = judge === undefined ? (findRegression(member) ?? regression) : undefined;
+    const judge = mustBeReadyAfter(member).find(isDown);
+    const verification = judge === undefined ? (findRegression(member) ?? regression) : undefined;
     // A tree has to recover before it is verified, unless it was down already.
-    const trial = judge !== undefined && blame !== "own" ? undefined : placed.trial;
-    return { is: "failed", ...placed, trial, blame, member, verifier, cause: judge ?? verifier?.member ?? hurt };
+    const round = judge !== undefined && blame !== "own" ? undefined : placed.round;
+    return {
+      is: "failed",
+      ...placed,
+      round,
+      blame,
+      member,
+      verification,
+      cause: judge ?? verification?.member ?? hurt,
+    };
   };
   if (isExcused(tree)) return blaming("excused", hurt);
-  const breaker = findBreaker(tree);
-  if (breaker !== undefined && !release.members.includes(breaker.kind)) return blaming("own", hurt);
+  const blamed = findBlamed(tree);
+  if (blamed !== undefined && !release.kinds.includes(blamed.kind)) return blaming("own", hurt);
   const failing = members.find(isFailing);
   if (failing !== undefined) return blaming("revision", failing);
   const edited = members.find(
     (each) =>
-      hasMoved(each) && isEdited(each) && isAffected(each) && (regression !== undefined || judgesOf(each).some(isDown)),
+      hasMoved(each) &&
+      isEdited(each) &&
+      isAffected(each) &&
+      (regression !== undefined || mustBeReadyAfter(each).some(isDown)),
   );
   return edited === undefined ? blaming("own", hurt) : blaming("edit", edited);
 }
 
 function updated(placed: Placed): Standing {
   const proves = placed.members.filter((each) => hasMoved(each) && isAffected(each)).map(({ kind }) => kind);
-  return { is: "updated", ...placed, proves: isPassed(placed.trial) ? proves : [] };
+  return { is: "updated", ...placed, proves: isPassed(placed.round) ? proves : [] };
 }
 
 function isEdited(member: Member): boolean {

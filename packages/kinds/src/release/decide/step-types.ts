@@ -6,8 +6,8 @@ import type { ArrivalWait } from "./arrival.ts";
 import type { Halt } from "./halts.ts";
 import type { Behind, Failed, Moving, Standing } from "./standing.ts";
 import type { Member } from "./trees.ts";
-import type { Verifier } from "./verification-results.ts";
-import type { Trial } from "./verification-rounds.ts";
+import type { MemberVerification } from "./verification-results.ts";
+import type { Round } from "./verification-rounds.ts";
 
 export type Step = Action & {
   /** The index of the stage that the release has reached, or `Infinity` after the last. It is absent if the step was decided sooner. */
@@ -41,9 +41,9 @@ type Wait =
   | { readonly for: "wave"; readonly trees: readonly Moving[] }
   | { readonly for: "minReady"; readonly sinceMs: number; readonly seconds: number }
   /** These trees run their verifications. With `dueMs`, they are those of the next turn. */
-  | { readonly for: "verification"; readonly trials: readonly Trial[]; readonly dueMs?: number }
+  | { readonly for: "verification"; readonly rounds: readonly Round[]; readonly dueMs?: number }
   /** These trees have moved, and their verifications cannot run. */
-  | { readonly for: "postponed"; readonly trials: readonly Trial[] }
+  | { readonly for: "postponed"; readonly rounds: readonly Round[] }
   /** Trees of earlier turns are down. */
   | { readonly for: "outage"; readonly trees: readonly Failed[] }
   /** A new leader has yet to look at the trees of earlier turns. */
@@ -70,7 +70,7 @@ export type Stop =
   | {
       readonly why: "verification";
       readonly member: Member;
-      readonly verifier: Verifier;
+      readonly verification: MemberVerification;
       readonly trees: readonly Standing[];
     }
   /** Those that were to prove the revision were deleted, paused or held. The stop ends with a proof. */

@@ -189,10 +189,9 @@ describe("the waves that are announced are those that run", () => {
       const conditions = [
         { type: "Ready", status: "False", reason: "RollingOut", observedGeneration: definition.metadata.generation },
       ];
-      const { wave } = kindStatusOf(
-        { ...definition, status: { ...statusOf(definition), conditions } },
-        facts.instances,
-      );
+      const reported = { ...definition, status: { ...statusOf(definition), conditions } };
+      const { kind, scheduled } = decide({ definition: reported, instances: facts.instances });
+      const { wave } = kindStatusOf(kind, scheduled);
       expect(wave).toMatchObject({ number: index + 1, of: sizes.length });
       expect(status.wave).toHaveLength(size);
       const moved = facts.instances.map((each) =>

@@ -2,14 +2,14 @@
 
 import { byCodeUnit } from "@slipway/objects";
 import { isStopped, isUnderWay, needsProof } from "../stored/kind.ts";
-import { isRecovering } from "./blame.ts";
-import { triedIn } from "./changes.ts";
+import { changeOf, isRecovering } from "./blame.ts";
+import { triedChangesIn } from "./changes.ts";
 import { findHalt, findPause } from "./halts.ts";
 import type { Release } from "./release.ts";
 import { hasPassed, lacksProof, takeStages } from "./stages.ts";
 import type { Behind, Failed, Moving, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
-import { mayHurry } from "./target.ts";
+import { mayBeUrgent } from "./target.ts";
 import { hasMoved, isDown, lags, type Member } from "./trees.ts";
 import { stopAtFailure, verifyMoved } from "./verification-steps.ts";
 import { beginTurn, continueTurn } from "./waves.ts";
@@ -17,25 +17,26 @@ import { beginTurn, continueTurn } from "./waves.ts";
 /** The time that an instance gets for a pass, on top of its own deadline. */
 const marginSeconds = 120;
 
-/** One tree in this many may be down, because a large fleet always has some trouble of its own. */
+/** One tree in this many may be down, because a large cluster always has some trouble of its own. */
 const movedPerDown = 100;
 
 export function nextStep(release: Release, standings: readonly Standing[]): Step {
-  const { kinds, arrival, turn } = release;
-  if (kinds.length === 0) return { do: "complete", later: [] };
+  const { activeKinds, arrival, turn } = release;
+  if (activeKinds.length === 0) return { do: "complete", later: [] };
   if (arrival !== undefined) return { do: "wait", ...arrival };
 
   const moving = standings.filter((each) => each.is === "moving");
   const behind = standings.filter((each) => each.is === "behind");
   const urgent = behind.filter(({ target }) => target.isUrgent);
   const isUrgentTurn =
-    turn?.isUrgent === true && kinds.every((each) => !turn.target.includes(each.name) || mayHurry(each, release));
+    turn?.isUrgent === true &&
+    activeKinds.every((each) => !turn.target.includes(each.name) || mayBeUrgent(each, release));
 
   // An urgent target passes a halt or a pause, but not the release's own stop. Another release's trouble lets a turn end first.
   const [halt, pausedBy] = [findHalt(release), findPause(release)];
   const halted: Step | undefined = halt && { do: "wait", ...halt };
-  const endsTurn = moving.length > 0 && halt !== undefined && !release.members.includes(halt.by);
-  if (halted && (kinds.some(isStopped) || !(isUrgentTurn || endsTurn || urgent.length > 0))) return halted;
+  const endsTurn = moving.length > 0 && halt !== undefined && !release.kinds.includes(halt.by);
+  if (halted && (activeKinds.some(isStopped) || !(isUrgentTurn || endsTurn || urgent.length > 0))) return halted;
   const paused: Step | undefined = pausedBy && { do: "wait", for: "pause", by: pausedBy };
 
   const waiting = check(release) ?? awaitWave(release, moving);
@@ -43,7 +44,7 @@ export function nextStep(release: Release, standings: readonly Standing[]): Step
 
   // A turn that has begun goes on whatever earlier ones do, because its trees may not work with half of the release.
   if (turn !== undefined && moving.length > 0) {
-    const last = kinds.filter(({ name }) => turn.moved.includes(name));
+    const last = activeKinds.filter(({ name }) => turn.moved.includes(name));
     const seconds = Math.max(0, ...last.map(({ settings }) => settings.minReadySeconds ?? 0));
     const held = isUrgentTurn ? undefined : ((endsTurn ? undefined : halted) ?? paused);
     return held ?? awaitMinReady(release, [...release.wave], seconds) ?? continueTurn(release, turn, moving);
@@ -59,7 +60,7 @@ export function nextStep(release: Release, standings: readonly Standing[]): Step
     ) ??
     (halted && !isUrgentTurn ? undefined : verifyMoved(release, standings)) ??
     checkNewcomers(release, standings) ??
-    hurry(release, standings, urgent) ??
+    beginUrgentTurn(release, standings, urgent) ??
     halted ??
     (behind.length > 0 ? paused : undefined) ??
     takeStages(release, standings);
@@ -67,17 +68,17 @@ export function nextStep(release: Release, standings: readonly Standing[]): Step
 }
 
 /** Every instance that would move is rendered with the new code before any of them does. */
-function check({ kinds, fleet }: Release): Step | undefined {
-  for (const kind of kinds.filter(({ record }) => !record.isChecked)) {
-    const keys = fleet.forest.membersOf(kind).flatMap((each) => (lags(each) ? each.instance.key : []));
+function check({ activeKinds, snapshot }: Release): Step | undefined {
+  for (const kind of activeKinds.filter(({ state }) => !state.isChecked)) {
+    const keys = snapshot.forest.membersOf(kind).flatMap((each) => (lags(each) ? each.instance.key : []));
     if (keys.length > 0) return { do: "check", kind, keys, mayReject: true };
   }
   return undefined;
 }
 
 /** To tell who can prove a stage, a leader also checks those that are held, are new, or were checked by an earlier leader. */
-function checkNewcomers({ kinds, settings }: Release, standings: readonly Standing[]): Step | undefined {
-  for (const kind of kinds) {
+function checkNewcomers({ activeKinds, settings }: Release, standings: readonly Standing[]): Step | undefined {
+  for (const kind of activeKinds) {
     const isUnknown = ({ kind: own, instance, leftOut }: Member): boolean =>
       own === kind &&
       instance.revision !== kind.latest &&
@@ -93,14 +94,14 @@ function checkNewcomers({ kinds, settings }: Release, standings: readonly Standi
 }
 
 /** A wave that stalls or runs out of time stops the release. Trees that were down already hold up nothing, and are skipped. */
-function awaitWave({ turn, settings, fleet }: Release, moving: readonly Moving[]): Step | undefined {
+function awaitWave({ turn, settings, snapshot }: Release, moving: readonly Moving[]): Step | undefined {
   const stalled = moving.find((each) => each.stalled !== undefined);
   const trees = moving.filter(({ awaited }) => awaited.length > 0);
   if (stalled)
     return {
       do: "stop",
       why: "stalled",
-      kind: answering(stalled).kind,
+      kind: memberNamedByStop(stalled).kind,
       trees: [stalled, ...trees.filter((each) => each !== stalled)],
     };
   // A tree that has all of the release may wait for an ancestor that it shares with one that has not.
@@ -115,27 +116,27 @@ function awaitWave({ turn, settings, fleet }: Release, moving: readonly Moving[]
   const hasReported = awaited.some((each) => each.instance.stall !== undefined && !lags(each));
   const allowed = settings.deadlineSeconds + settings.minReadySeconds + (hasReported ? 0 : marginSeconds);
   const seconds = silent.length > 0 ? marginSeconds : allowed;
-  const untilMs = Math.max(turn?.sinceMs ?? fleet.nowMs, fleet.watchingSinceMs ?? 0) + seconds * 1000;
-  if (untilMs > fleet.nowMs) return { do: "wait", for: "wave", trees, untilMs };
+  const untilMs = Math.max(turn?.sinceMs ?? snapshot.nowMs, snapshot.watchingSinceMs ?? 0) + seconds * 1000;
+  if (untilMs > snapshot.nowMs) return { do: "wait", for: "wave", trees, untilMs };
   if (silent.length > 0) return { do: "skip", members: silent };
-  return { do: "stop", why: "late", kind: answering(trees[0]).kind, trees, seconds };
+  return { do: "stop", why: "late", kind: memberNamedByStop(trees[0]).kind, trees, seconds };
 }
 
 /** The member of a wave that a stop names: the one that is down, or else the outermost, which tenants know. */
-export function answering({ wave, stalled, awaited }: Moving): Member {
+export function memberNamedByStop({ wave, stalled, awaited }: Moving): Member {
   return wave.find((each) => each === (stalled ?? awaited[0])) ?? (wave[0] as Member); // no moving tree has an empty wave
 }
 
 function awaitMinReady(
-  { kinds, turn, fleet, wave }: Release,
+  { activeKinds, turn, snapshot, wave }: Release,
   members: readonly Member[],
   seconds: number,
 ): Step | undefined {
   const isWatched =
     turn?.health !== "down" || [...wave].some(({ instance }) => instance.change?.tree?.state === "Changed");
   if (seconds === 0 || members.length === 0 || !isWatched) return undefined;
-  const { nowMs, informedMs = 0 } = fleet;
-  const stored = Math.max(...kinds.map(({ record }) => Date.parse(record.readySince ?? "") || nowMs));
+  const { nowMs, informedMs = 0 } = snapshot;
+  const stored = Math.max(...activeKinds.map(({ state }) => Date.parse(state.readySince ?? "") || nowMs));
   // An instance may have been unready between two looks.
   const sinceMs = members.reduce(
     (last, { instance }) => Math.max(last, Math.min(instance.readySinceMs ?? 0, nowMs)),
@@ -147,9 +148,9 @@ function awaitMinReady(
 
 /** Trees of earlier turns that are down hold up the release, and stop it at the deadline. */
 function awaitOutage(release: Release, standings: readonly Standing[], urgent: readonly Behind[]): Step | undefined {
-  const { nowMs, informedMs = 0 } = release.fleet;
-  const sinceOf = ({ cause, verifier }: Failed): number =>
-    Math.min(verifier?.after?.endMs ?? cause.instance.downSinceMs ?? nowMs, nowMs);
+  const { nowMs, informedMs = 0 } = release.snapshot;
+  const sinceOf = ({ cause, verification }: Failed): number =>
+    Math.min(verification?.after?.endMs ?? cause.instance.downSinceMs ?? nowMs, nowMs);
   const failed = standings
     .filter((each) => each.is === "failed")
     .filter(({ cause }) => !urgent.some(({ tree }) => tree === cause.tree)) // the ancestor's fix is about to come
@@ -159,7 +160,9 @@ function awaitOutage(release: Release, standings: readonly Standing[], urgent: r
   // No tree is tolerated that an abandoned revision has broken, so a fix that does not work reaches nobody else.
   const blamed = failed.filter(({ blame }) => blame === "revision");
   const tolerated = Math.floor(standings.filter(({ members }) => members.some(hasMoved)).length / movedPerDown);
-  const tooMany = blamed.filter(({ member }, index) => index >= tolerated || isRecovering(member));
+  const tooMany = blamed.filter(
+    ({ member }, index) => index >= tolerated || isRecovering(changeOf(member), member.kind),
+  );
   // An edit clears the revision only once another tree of the stage has proved it. Until then, the next try could take two down.
   const doubted = failed.filter(({ blame, member: { kind }, stage }) => {
     return (
@@ -180,7 +183,11 @@ function awaitOutage(release: Release, standings: readonly Standing[], urgent: r
 }
 
 /** Urgent targets go first. But a tree that may only be restarting is no reason to pass an approval or a window, or to join another release. */
-function hurry(release: Release, standings: readonly Standing[], urgent: readonly Behind[]): Step | undefined {
+function beginUrgentTurn(
+  release: Release,
+  standings: readonly Standing[],
+  urgent: readonly Behind[],
+): Step | undefined {
   if (urgent.length === 0) return undefined;
   const mayRecover = ({ isSettling, target, gates, brokenBy }: Behind): boolean =>
     isSettling &&
@@ -189,15 +196,20 @@ function hurry(release: Release, standings: readonly Standing[], urgent: readonl
     );
   const due = urgent.filter((each) => !mayRecover(each));
   return due.length > 0
-    ? beginTurn(release, due, standings, triedIn(release, standings))
+    ? beginTurn(release, due, standings, triedChangesIn(release, standings))
     : { do: "wait", for: "settling", trees: urgent, as: "fix" };
 }
 
 /** Trees of earlier turns may have gone down unnoticed while there was no leader. */
-function awaitFirstLook({ fleet, kinds, wave }: Release, standings: readonly Standing[], step: Step): Step | undefined {
-  const { nowMs, informedMs = 0 } = fleet;
-  const goesOn = step.do === "move" || (step.do === "complete" && (step.later.length === 0 || kinds.some(isUnderWay)));
-  if (informedMs <= nowMs || !goesOn || !kinds.some(({ record }) => record.waves)) return undefined;
+function awaitFirstLook(
+  { snapshot, activeKinds, wave }: Release,
+  standings: readonly Standing[],
+  step: Step,
+): Step | undefined {
+  const { nowMs, informedMs = 0 } = snapshot;
+  const goesOn =
+    step.do === "move" || (step.do === "complete" && (step.later.length === 0 || activeKinds.some(isUnderWay)));
+  if (informedMs <= nowMs || !goesOn || !activeKinds.some(({ state }) => state.waves)) return undefined;
   const hasEarlier = standings.some(({ members }) => members.some((each) => hasMoved(each) && !wave.has(each)));
   return hasEarlier ? { do: "wait", for: "firstLook", untilMs: informedMs } : undefined;
 }

@@ -2,13 +2,13 @@
 
 import type { RunningAction } from "../stored/instance.ts";
 import { isPaused, isStopped, isUnderWay, type Kind } from "../stored/kind.ts";
-import { findBreaker } from "./blame.ts";
+import { isUnproven } from "../stored/revisions.ts";
+import { findBlamed } from "./blame.ts";
 import { findUndone } from "./halts.ts";
 import type { Release } from "./release.ts";
-import { isUnproven } from "./revision-change.ts";
 import { type AwaitedApproval, approvalsAwaitedBy } from "./settings.ts";
-import { lags, type Member, membersWhere, type Tree, unservedIn } from "./trees.ts";
-import type { Verifier } from "./verification-results.ts";
+import { lags, lostRightsIn, type Member, membersWhere, type Tree } from "./trees.ts";
+import type { MemberVerification } from "./verification-results.ts";
 
 export interface Target {
   /** The kinds whose latest revisions the tree takes in one turn. */
@@ -21,16 +21,16 @@ export interface Target {
 
 /** A tree takes all of a release. An urgent target leaves out the kinds that have to wait. */
 export function targetOf(tree: Tree, release: Release): Target {
-  const { kinds } = release;
-  const whole = targetWith(kinds, tree, false);
+  const { activeKinds } = release;
+  const whole = targetWith(activeKinds, tree, false);
   if (whole.lagging.length === 0 || findAction(tree) !== undefined) return whole;
-  const returns = kinds.some(({ record }) => record.isReturn) && isReturning(whole.lagging);
+  const returns = activeKinds.some(({ state }) => state.isReturn) && isReturning(whole.lagging);
   const urgent = needsFix(tree, release)
-    ? kinds
-    : kinds.filter((kind) => kind.isSaved || (returns && !isUnderWay(kind)));
+    ? activeKinds
+    : activeKinds.filter((kind) => kind.isSaved || (returns && !isUnderWay(kind)));
   if (urgent.length === 0) return whole;
   const target = targetWith(
-    urgent.filter((kind) => mayHurry(kind, release)),
+    urgent.filter((kind) => mayBeUrgent(kind, release)),
     tree,
     true,
   );
@@ -43,7 +43,7 @@ export function targetWith(kinds: readonly Kind[], tree: Tree, isUrgent: boolean
 
 /** A tree leaves an abandoned release as a whole, so a return is urgent only if no new revision has to go with it. */
 function isReturning(lagging: readonly Member[]): boolean {
-  const returning = lagging.filter(({ kind, instance }) => kind.record.isReturn && isUnproven(instance.revision, kind));
+  const returning = lagging.filter(({ kind, instance }) => kind.state.isReturn && isUnproven(instance.revision, kind));
   const cameWith = ({ kind, instance }: Member): boolean =>
     isUnproven(instance.revision, kind) ||
     returning.some((each) => each.instance.change?.tree?.target?.[kind.name] === instance.revision);
@@ -51,18 +51,16 @@ function isReturning(lagging: readonly Member[]): boolean {
 }
 
 /** Any release may be the fix for a broken tree, unless the tree is only halfway through the turn of another. */
-function needsFix(tree: Tree, { fleet, members }: Release): boolean {
-  if (findBreaker(tree) === undefined) return false;
-  const other = fleet.taken.get(tree);
-  if (other === undefined || members.includes(other)) return true;
-  return !tree.some(
-    (each) => lags(each) && (each.kind === other || other.record.release.turn?.target.includes(each.kind.name)),
-  );
+function needsFix(tree: Tree, { snapshot, kinds }: Release): boolean {
+  if (findBlamed(tree) === undefined) return false;
+  const other = snapshot.taken.get(tree);
+  if (other === undefined || kinds.includes(other)) return true;
+  return !tree.some((each) => lags(each) && (each.kind === other || other.state.turn?.target.includes(each.kind.name)));
 }
 
 /** An urgent target waits for an undo, and for a pause of this very release. It passes a pause that the release has inherited. */
-export function mayHurry(kind: Kind, release: Release): boolean {
-  const isHeld = release.kinds.some(({ record, latest }) => record.paused === latest);
+export function mayBeUrgent(kind: Kind, release: Release): boolean {
+  const isHeld = release.activeKinds.some(({ state, latest }) => state.paused === latest);
   return (kind.isSaved || !isHeld) && findUndone(kind, release).length === 0;
 }
 
@@ -76,7 +74,7 @@ export type Gate =
   /** The tree has to take another release first. */
   | { readonly is: "release"; readonly kind: Kind }
   /** A run before its turn has had no result, and is being repeated. */
-  | { readonly is: "verification"; readonly verifier: Verifier };
+  | { readonly is: "verification"; readonly verification: MemberVerification };
 
 /** The gates that are closed, in the order of {@link Gate}. The standing adds that of a verification. */
 export function gatesOf(tree: Tree, { lagging }: Target, release: Release): readonly Gate[] {
@@ -86,13 +84,13 @@ export function gatesOf(tree: Tree, { lagging }: Target, release: Release): read
 
   // A stalled tree ignores its window, because the release may be what it lacks.
   const [{ kind, instance }] = tree;
-  const isClosed = !release.settings.isHurried && kind.calendar.windowOf(instance.namespace).state !== "open";
-  if (isClosed && tree.every((each) => each.instance.stall === undefined || unservedIn(each).length > 0))
+  const isClosed = !release.settings.isApprovedNow && kind.calendar.windowOf(instance.namespace).state !== "open";
+  if (isClosed && tree.every((each) => each.instance.stall === undefined || lostRightsIn(each).length > 0))
     gates.push({ is: "window" });
 
   const action = findAction(tree);
   if (action !== undefined) gates.push({ is: "action", action });
-  if (release.fleet.kinds.length === 1) return gates;
+  if (release.snapshot.kinds.length === 1) return gates;
 
   const paused = lagging.flatMap(({ ancestors }) => ancestors).find((each) => isPaused(each.kind));
   if (paused !== undefined) gates.push({ is: "pause", kind: paused.kind });
@@ -112,20 +110,20 @@ function findAction(tree: Tree): RunningAction | undefined {
 }
 
 /** A tree takes one release at a time: first the stable revisions that it has missed, and those that this release follows. */
-function findEarlier(tree: Tree, lagging: readonly Member[], { fleet, members }: Release): Kind | undefined {
-  const moving = fleet.taken.get(tree);
-  if (moving !== undefined && !members.includes(moving)) return moving;
+function findEarlier(tree: Tree, lagging: readonly Member[], { snapshot, kinds }: Release): Kind | undefined {
+  const moving = snapshot.taken.get(tree);
+  if (moving !== undefined && !kinds.includes(moving)) return moving;
   const comesFirst = ({ kind, ancestors, instance }: Member): boolean => {
     const outer = lagging.filter((each) => ancestors.includes(each));
-    if (outer.some((each) => each.kind.record.release.follows?.includes(kind.name))) return true;
+    if (outer.some((each) => each.kind.state.follows?.includes(kind.name))) return true;
     if (outer.length > 0)
       return instance.revision !== kind.stable && !(isUnderWay(kind) && isUnproven(instance.revision, kind));
-    const stands = isStopped(kind) || isPaused(kind) || kind.record.release.undone !== undefined;
+    const stands = isStopped(kind) || isPaused(kind) || kind.state.undone !== undefined;
     return (
       !isUnderWay(kind) &&
       !stands &&
       lagging.every((each) => isUnderWay(each.kind) && each.instance.revision === each.kind.stable)
     );
   };
-  return tree.find((each) => !members.includes(each.kind) && lags(each) && comesFirst(each))?.kind;
+  return tree.find((each) => !kinds.includes(each.kind) && lags(each) && comesFirst(each))?.kind;
 }

@@ -3,7 +3,7 @@
 import type { Turn } from "../../definition/release-record.ts";
 import type { TreeNote } from "../../record/revision-change.ts";
 import type { Kind } from "../stored/kind.ts";
-import { findBreaker } from "./blame.ts";
+import { findBlamed } from "./blame.ts";
 import { revisionInTree } from "./newcomers.ts";
 import type { Scheduled } from "./schedule.ts";
 import { isDown, type Member, type Tree } from "./trees.ts";
@@ -18,7 +18,7 @@ export interface TreeView {
 
 /** Nothing is worked out until a pass asks. */
 export function treeViewOf(kind: Kind, scheduled: Scheduled): TreeView {
-  const { forest } = scheduled.release.fleet;
+  const { forest } = scheduled.release.snapshot;
   return {
     noteOf(key) {
       const [member] = forest.membersOf(kind, [key]);
@@ -46,12 +46,12 @@ const words = { ready: "Ready", down: "Down", broken: "Broken" } as const;
 
 function noteOf({ kind, tree, ancestors }: Member, scheduled: Scheduled): TreeNote {
   const turn = turnOf(tree, scheduled);
-  const { kinds, members } = scheduled.release;
+  const { activeKinds, kinds } = scheduled.release;
   // An undo and a skip move instances outside any turn.
-  const breaker = findBreaker(tree)?.kind;
-  const present = breaker && members.includes(breaker) ? "broken" : tree.some(isDown) ? "down" : "ready";
+  const blamed = findBlamed(tree)?.kind;
+  const present = blamed && kinds.includes(blamed) ? "broken" : tree.some(isDown) ? "down" : "ready";
   const was = words[turn?.health ?? present];
-  const others = kinds.filter((each) => each !== kind && turn?.target.includes(each.name));
+  const others = activeKinds.filter((each) => each !== kind && turn?.target.includes(each.name));
   const note = { was, target: Object.fromEntries(others.map(({ name, latest }) => [name, latest])) };
   const root = ancestors.at(-1)?.instance;
   if (root === undefined) return note;

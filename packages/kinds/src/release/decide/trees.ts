@@ -6,21 +6,23 @@ import type { RolloutInstance } from "../stored/instance.ts";
 import { isUnderWay, type Kind } from "../stored/kind.ts";
 import { nests } from "../stored/links.ts";
 
+/** Why an instance takes no part in a release. `noParent`: it was restored before its parent, and waits for that. */
 type LeftOut = "paused" | "held" | "skipped" | "deleted" | "noParent";
 
+/** An instance with its place in a tree. */
 export interface Member {
   readonly kind: Kind;
   readonly instance: RolloutInstance;
-  /** The parent first. They go on beyond the tree. */
+  /** The instances above this one, the parent first. They include those in other trees. */
   readonly ancestors: readonly Member[];
-  /** These go beyond the tree too. */
+  /** The instances that this one nests directly, including those in other trees. */
   readonly children: readonly Member[];
   readonly tree: Tree;
-  /** Why it keeps its revision, if it does. */
+  /** Why the instance keeps its revision, if it does. */
   readonly leftOut: LeftOut | undefined;
 }
 
-/** Each member comes after its ancestors. */
+/** The members of one tree, each after its ancestors. */
 export type Tree = readonly [root: Member, ...Member[]];
 
 interface Growing extends Member {
@@ -29,7 +31,7 @@ interface Growing extends Member {
   leftOut: LeftOut | undefined;
 }
 
-/** The members that pass a test. Most often that is all of them, and a fleet has thousands of trees, so the list is then shared. */
+/** The members that pass a test. Most often that is all of them, and a cluster has thousands of trees, so the list is then shared. */
 export function membersWhere(tree: Tree, test: (member: Member) => boolean): readonly Member[] {
   return tree.every(test) ? tree : tree.filter(test);
 }
@@ -52,13 +54,13 @@ export class Forest {
     for (const kind of kinds) if (!kind.isWithdrawn) this.#skip(kind);
   }
 
-  /** @param keys those that do not exist are left out. @default all */
+  /** The members of a kind, or those with these keys that exist. */
   membersOf(kind: Kind, keys?: readonly string[]): readonly Member[] {
     const members = this.#byKind.get(kind);
     return keys?.flatMap((key) => members?.get(key) ?? []) ?? [...(members?.values() ?? [])];
   }
 
-  /** Anybody can copy a label, so one that names an instance of another tenant does not count. */
+  /** The member that nests an instance. Anybody can copy a label, so one that names an instance of another tenant does not count. */
   parentOf(
     kind: Kind,
     { parentId = "", namespace }: Pick<RolloutInstance, "parentId" | "namespace">,
@@ -72,15 +74,15 @@ export class Forest {
   #add(kind: Kind, instance: RolloutInstance): Growing {
     const parent = this.parentOf(kind, instance);
     const ancestors = parent === undefined ? [] : [parent, ...parent.ancestors];
+    const awaitsParent = (ancestors.at(-1)?.instance ?? instance).isRestoredChild;
     const member = {
       kind,
       instance,
       ancestors,
       children: [] as Member[],
       tree: parent?.tree,
-      leftOut: undefined,
+      leftOut: whyLeftOut({ kind, instance }, ancestors) ?? (awaitsParent ? "noParent" : undefined),
     } as Growing; // a root gets its tree below
-    member.leftOut = whyLeftOut(member);
     if (parent?.instance.namespace === instance.namespace) parent.tree.push(member);
     else {
       member.tree = [member];
@@ -97,8 +99,7 @@ export class Forest {
 
   /** One skipped member skips its tree, so that no outer code meets inner code that it was not released with. */
   #skip(kind: Kind): void {
-    const { skipped = [], release } = kind.record;
-    for (const key of [...skipped, ...(release.skipped ?? [])]) {
+    for (const key of skippedIn(kind)) {
       const member = this.#byKind.get(kind)?.get(key);
       if (member === undefined) continue;
       const staysBehind = isUnderWay(kind) || member.instance.revision !== kind.latest;
@@ -107,24 +108,49 @@ export class Forest {
   }
 }
 
-/** An instance is deleted, paused or held with any of its ancestors. One that was restored before its parent waits for that. */
-function whyLeftOut(member: Member): LeftOut | undefined {
-  const line = [member, ...member.ancestors];
-  const holds = ({ kind, instance }: Member): boolean | undefined =>
+type OfKind = Pick<Member, "kind" | "instance">;
+
+/** An instance is deleted, paused or held with any of its ancestors. */
+function whyLeftOut(member: OfKind, ancestors: readonly OfKind[]): LeftOut | undefined {
+  const line = [member, ...ancestors];
+  const holds = ({ kind, instance }: OfKind): boolean | undefined =>
     kind.settings.hold?.includes(member.instance.namespace || instance.namespace);
   if (line.some(({ instance }) => instance.isDeleted)) return "deleted";
   if (line.some(holds)) return "held";
-  if (line.some(({ instance }) => !instance.isActive)) return "paused";
-  return line.at(-1)?.instance.isRestoredChild ? "noParent" : undefined;
+  return line.some(({ instance }) => !instance.isActive) ? "paused" : undefined;
+}
+
+function skippedIn({ state: { skipped = [], skippedWithTree = [] } }: Kind): readonly string[] {
+  return [...skipped, ...skippedWithTree];
+}
+
+/** Whether one of these kinds has skipped a member of the tree. */
+export function isSkippedBy(kinds: readonly Kind[], tree: Tree): boolean {
+  return tree.some(
+    ({ kind, instance, leftOut }) =>
+      leftOut !== undefined && kinds.includes(kind) && skippedIn(kind).includes(instance.key),
+  );
+}
+
+/** Whether a nested instance lags, given that its parent is about to move. Nothing above it is left out then, so no forest is needed. */
+export function lagsBelowMovingParent(member: OfKind): boolean {
+  const isSkipped = skippedIn(member.kind).includes(member.instance.key);
+  return lags({ ...member, tree: [], leftOut: isSkipped ? "skipped" : whyLeftOut(member, []) });
 }
 
 /** Whether a member has yet to take its kind's latest revision. One that has none yet will get what its tree has. */
-export function lags({ kind, instance, tree, leftOut }: Member): boolean {
+export function lags({
+  kind,
+  instance,
+  tree,
+  leftOut,
+}: OfKind & Pick<Member, "leftOut"> & { tree: readonly Member[] }): boolean {
   if (leftOut !== undefined || kind.isWithdrawn || kind.refusal === "other") return false;
   if (instance.revision !== "") return instance.revision !== kind.latest;
-  return isUnderWay(kind) && !tree.some((each) => kind.record.release.revisions.includes(each.instance.revision));
+  return isUnderWay(kind) && !tree.some((each) => kind.state.revisions.includes(each.instance.revision));
 }
 
+/** Whether a member takes part in the release, and runs its kind's latest revision. */
 export function hasMoved({ kind, instance, leftOut }: Member): boolean {
   return leftOut === undefined && instance.revision === kind.latest;
 }
@@ -134,26 +160,20 @@ export function isDown({ instance }: Member): boolean {
 }
 
 /** The members whose code the definitions no longer serve, if `member` is down for no other reason. */
-export function unservedIn(member: Member): readonly Member[] {
+export function lostRightsIn(member: Member): readonly Member[] {
   const { instance, kind, children } = member;
   if (!isDown(member)) return [];
   if (instance.hasLostRight && (instance.revision !== kind.latest || kind.refusal !== undefined)) return [member];
-  const below = children.filter(isDown).map(unservedIn);
+  const below = children.filter(isDown).map(lostRightsIn);
   return below.every((some) => some.length > 0) ? below.flat() : [];
 }
 
-/** A member that has only lost a right still runs its children, so it needs no fix. */
-export function isAiling(member: Member): boolean {
-  return isDown(member) && unservedIn(member).length === 0;
+/** Whether a member is down and needs a fix. One that has only lost a right still runs its children. */
+export function isOutOfService(member: Member): boolean {
+  return isDown(member) && lostRightsIn(member).length === 0;
 }
 
-/** Whether `later` nests `earlier`, or depends on it. A parent records the dependencies of its children by their kinds. */
-export function comesAfter(later: Member, earlier: Member): boolean {
-  if (earlier.ancestors.includes(later)) return true;
-  const parent = later.ancestors.find((each) => earlier.ancestors.includes(each));
-  const branchOf = (member: Member): string => {
-    const { spec } = [member, ...member.ancestors].find((each) => each.ancestors[0] === parent)?.kind.definition ?? {};
-    return `${spec?.group}/${spec?.kind}`;
-  };
-  return parent?.instance.dependencies?.includes(`${branchOf(later)} ${branchOf(earlier)}`) === true;
+/** The members that are down for a cause of their own, and not because of what they nest. */
+export function causesIn(tree: Tree): readonly Member[] {
+  return tree.filter((each) => isDown(each) && !each.children.some((child) => child.tree === tree && isDown(child)));
 }

@@ -5,27 +5,27 @@ import { answerTo, type Result, type Subject, type Verification } from "../../re
 import type { Member, Tree } from "./trees.ts";
 
 /** One verification of one instance. */
-export interface Verifier extends Verification {
+export interface MemberVerification extends Verification {
   readonly member: Member;
   /** The same in all instances of the kind. */
   readonly id: string;
 }
 
-export function verifierOf(member: Member, name: string): Verifier {
+export function verificationNamed(member: Member, name: string): MemberVerification {
   const stored = member.instance.verifications?.find((each) => each.name === name);
   return { ...stored, name, member, id: `${member.kind.name} ${name}` };
 }
 
 /** Those that the member's revision has. An instance that is paused or being deleted runs none. */
-export function offeredBy({ instance: { isActive, verifications = [] } }: Member): readonly string[] {
+export function verificationNamesOf({ instance: { isActive, verifications = [] } }: Member): readonly string[] {
   return verifications.flatMap(({ name, form }) => (isActive && form !== undefined ? name : []));
 }
 
-const none: readonly Verifier[] = [];
+const none: readonly MemberVerification[] = [];
 
-export function verifiersOf(tree: Tree): readonly Verifier[] {
+export function verificationsIn(tree: Tree): readonly MemberVerification[] {
   if (tree.every(({ instance }) => instance.verifications === undefined)) return none;
-  return tree.flatMap((member) => offeredBy(member).map((name) => verifierOf(member, name)));
+  return tree.flatMap((member) => verificationNamesOf(member).map((name) => verificationNamed(member, name)));
 }
 
 export function subjectOf(tree: Tree): Subject {
@@ -34,8 +34,8 @@ export function subjectOf(tree: Tree): Subject {
 }
 
 /** The result after the tree's last move. */
-export function resultOf(verifier: Verifier): Result | undefined {
-  return answerTo({ when: "after", subject: subjectOf(verifier.member.tree), sinceMs: 0 }, verifier);
+export function resultAfterMove(verification: MemberVerification): Result | undefined {
+  return answerTo({ when: "after", subject: subjectOf(verification.member.tree), sinceMs: 0 }, verification);
 }
 
 export function isPass(result: Result | undefined): boolean {
@@ -48,12 +48,12 @@ export function hasRegressed({ before, after }: Verification): boolean {
 }
 
 /** Those that have regressed with the revisions that the tree runs now. */
-export function regressionsOf(tree: Tree): readonly Verifier[] {
-  const all = verifiersOf(tree);
-  return all.length === 0 ? none : all.filter((each) => hasRegressed(each) && resultOf(each) !== undefined);
+export function regressionsOf(tree: Tree): readonly MemberVerification[] {
+  const all = verificationsIn(tree);
+  return all.length === 0 ? none : all.filter((each) => hasRegressed(each) && resultAfterMove(each) !== undefined);
 }
 
 /** Whether it has run just before the member took its present revision. */
-export function ranBefore({ before }: Verifier, { instance }: Member): boolean {
+export function ranBefore({ before }: MemberVerification, { instance }: Member): boolean {
   return before?.target?.includes(instance.revision) === true;
 }

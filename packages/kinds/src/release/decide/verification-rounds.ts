@@ -3,67 +3,72 @@
 import { byCodeUnit } from "@slipway/objects";
 import { answerTo, type VerificationRequest } from "../../record/verifications.ts";
 import { type Effects, isUnderWay, needsProof } from "../stored/kind.ts";
-import { changeOf, isAffected, isExcused, isOnTrial } from "./blame.ts";
+import { changeOf, hasUnprovenChange, isAffected, isExcused, releaseAnswersFor } from "./blame.ts";
 import type { Release } from "./release.ts";
-import { hasUnprovenChange } from "./revision-change.ts";
 import type { Target } from "./target.ts";
 import { hasMoved, type Member, type Tree } from "./trees.ts";
 import {
   hasRegressed,
   isPass,
-  offeredBy,
+  type MemberVerification,
   ranBefore,
   subjectOf,
-  type Verifier,
-  verifierOf,
-  verifiersOf,
+  verificationNamed,
+  verificationNamesOf,
+  verificationsIn,
 } from "./verification-results.ts";
 
 /** The runs of one tree on one occasion. An instance that is not ready runs none. */
-export interface Trial extends Omit<VerificationRequest, "names"> {
+export interface Round extends Omit<VerificationRequest, "names"> {
   readonly tree: Tree;
-  readonly verifiers: readonly Verifier[];
+  readonly verifications: readonly MemberVerification[];
   /** Present if the release changes nothing in the tree but these verifications. One tree is then enough. */
   readonly onlyFor?: readonly string[] | undefined;
 }
 
-export function trialBefore(tree: Tree, { lagging, isUrgent }: Target, release: Release): Trial | undefined {
-  const all = isUrgent ? [] : verifiersWith(tree, lagging);
+export function roundBefore(tree: Tree, { lagging, isUrgent }: Target, release: Release): Round | undefined {
+  const all = isUrgent ? [] : verificationsWith(tree, lagging);
   if (all.length === 0) return undefined;
-  const verifiers = runnable(all, release);
+  const verifications = runnable(all, release);
   // A tree that has part of this release, or an abandoned one, is measured against how it was before that.
-  const hasBegun = tree.some(({ kind, instance }) => release.kinds.includes(kind) && hasUnprovenChange(instance, kind));
-  if (verifiers.length === 0 || (hasBegun && verifiers.some(({ before }) => isPass(before)))) return undefined;
+  const hasBegun = tree.some(
+    ({ kind, instance }) => release.activeKinds.includes(kind) && hasUnprovenChange(instance, kind),
+  );
+  if (verifications.length === 0 || (hasBegun && verifications.some(({ before }) => isPass(before)))) return undefined;
 
   const target = [...new Set(lagging.map(({ kind }) => kind.latest))].sort(byCodeUnit);
-  const trial = { tree, when: "before", subject: { ...subjectOf(tree), target }, sinceMs: 0, verifiers } as const;
-  if (lagging.some(mayChangeTree)) return trial;
-  const changed = verifiers.filter(
+  const round = { tree, when: "before", subject: { ...subjectOf(tree), target }, sinceMs: 0, verifications } as const;
+  if (lagging.some(mayChangeTree)) return round;
+  const changed = verifications.filter(
     ({ member, name }) =>
       lagging.includes(member) &&
       isUnderWay(member.kind) &&
       upcomingOf(member)?.some((each) => each.name === name && each.isChanged),
   );
-  return changed.length === 0 ? undefined : { ...trial, onlyFor: changed.map(({ id }) => id) };
+  return changed.length === 0 ? undefined : { ...round, onlyFor: changed.map(({ id }) => id) };
 }
 
 /**
  * A tree that still tries another release first runs its verifications for that one. A failure that has set in meanwhile would otherwise
  * count as the tree's own, and clear the revision that has caused it.
  */
-export function trialForOthers(before: Trial, { members }: Release): Trial {
+export function roundForOthers(before: Round, { kinds }: Release): Round {
   const { tree, sinceMs } = before;
-  const isTrying = tree.some((each) => !members.includes(each.kind) && needsProof(each.kind) && isOnTrial(each));
-  const verifiers = isTrying ? thoseThat("open", before).filter((each) => each.form && isPass(each.before)) : [];
-  return { tree, when: "after", subject: subjectOf(tree), sinceMs, verifiers };
+  const isTrying = tree.some((each) => !kinds.includes(each.kind) && needsProof(each.kind) && releaseAnswersFor(each));
+  const verifications = isTrying
+    ? verificationsThatAre("open", before).filter((each) => each.form && isPass(each.before))
+    : [];
+  return { tree, when: "after", subject: subjectOf(tree), sinceMs, verifications };
 }
 
 /** The verifications that a tree will have once these members have moved. */
-export function verifiersWith(tree: Tree, lagging: readonly Member[]): readonly Verifier[] {
-  if (verifiersOf(tree).length === 0 && !lagging.some((each) => upcomingOf(each)?.length)) return [];
+export function verificationsWith(tree: Tree, lagging: readonly Member[]): readonly MemberVerification[] {
+  if (verificationsIn(tree).length === 0 && !lagging.some((each) => upcomingOf(each)?.length)) return [];
   return tree.flatMap((member) => {
     const upcoming = lagging.includes(member) ? upcomingOf(member) : undefined;
-    return (upcoming?.map(({ name }) => name) ?? offeredBy(member)).map((name) => verifierOf(member, name));
+    return (upcoming?.map(({ name }) => name) ?? verificationNamesOf(member)).map((name) =>
+      verificationNamed(member, name),
+    );
   });
 }
 
@@ -78,45 +83,53 @@ function mayChangeTree(member: Member): boolean {
 }
 
 /** @param members those of the tree whose kinds have a revision in the release */
-export function trialAfter(tree: Tree, members: readonly Member[], release: Release): Trial | undefined {
-  const all = verifiersOf(tree);
+export function roundAfter(tree: Tree, members: readonly Member[], release: Release): Round | undefined {
+  const all = verificationsIn(tree);
   if (all.length === 0) return undefined;
-  const mayMend = release.turn?.isUrgent === true && all.some(hasRegressed);
+  const mayFix = release.turn?.isUrgent === true && all.some(hasRegressed);
   const isTried = (member: Member): boolean =>
-    (mayMend && release.wave.has(member)) ||
-    (isUnderWay(member.kind) ? isAffected(member) || all.some((each) => ranBefore(each, member)) : isOnTrial(member));
+    (mayFix && release.wave.has(member)) ||
+    (isUnderWay(member.kind)
+      ? isAffected(member) || all.some((each) => ranBefore(each, member))
+      : releaseAnswersFor(member));
   const tried = members.filter((each) => hasMoved(each) && !each.kind.isSaved && isTried(each));
-  const verifiers = runnable(all, release);
-  if (tried.length === 0 || verifiers.length === 0) return undefined;
+  const verifications = runnable(all, release);
+  if (tried.length === 0 || verifications.length === 0) return undefined;
   const isEdited = tried.some((each) => changeOf(each)?.state === "Edited") || undefined;
-  return { tree, when: "after", subject: { ...subjectOf(tree), isEdited }, sinceMs: 0, verifiers };
+  return { tree, when: "after", subject: { ...subjectOf(tree), isEdited }, sinceMs: 0, verifications };
 }
 
 /** `resume` does without a verification that has stopped the release although it had failed before. */
-function runnable(verifiers: readonly Verifier[], { kinds, fleet }: Release): readonly Verifier[] {
-  const waived = kinds
-    .flatMap((kind) => fleet.forest.membersOf(kind, kind.record.excused ?? []))
-    .flatMap(({ tree }) => (isExcused(tree) ? verifiersOf(tree) : []))
+function runnable(
+  verifications: readonly MemberVerification[],
+  { activeKinds, snapshot }: Release,
+): readonly MemberVerification[] {
+  const waived = activeKinds
+    .flatMap((kind) => snapshot.forest.membersOf(kind, kind.state.excused ?? []))
+    .flatMap(({ tree }) => (isExcused(tree) ? verificationsIn(tree) : []))
     .filter(({ before, after }) => before?.failure !== undefined && after?.failure !== undefined)
-    .filter(({ id }) => !kinds.some(({ record }) => record.release.verified?.includes(id)));
-  return verifiers.filter(
+    .filter(({ id }) => !activeKinds.some(({ state }) => state.verified?.includes(id)));
+  return verifications.filter(
     ({ id, member: { instance } }) => instance.isActive && instance.isReady && !waived.some((each) => each.id === id),
   );
 }
 
-/** The verifiers of a trial that have passed, have failed, have had a run without a result, or are still to be heard. */
-export function thoseThat(state: "passed" | "failed" | "postponed" | "open", trial?: Trial): readonly Verifier[] {
-  return trial?.verifiers.filter((each) => stateOf(each, trial) === state) ?? [];
+/** The verifications of a round that have passed, have failed, have had a run without a result, or are still to be heard. */
+export function verificationsThatAre(
+  state: "passed" | "failed" | "postponed" | "open",
+  round?: Round,
+): readonly MemberVerification[] {
+  return round?.verifications.filter((each) => stateOf(each, round) === state) ?? [];
 }
 
-function stateOf(verifier: Verifier, trial: Trial): Parameters<typeof thoseThat>[0] {
-  const result = answerTo(trial, verifier);
-  if (verifier.postponed !== undefined && (result === undefined || trial.when === "before")) return "postponed";
+function stateOf(verification: MemberVerification, round: Round): Parameters<typeof verificationsThatAre>[0] {
+  const result = answerTo(round, verification);
+  if (verification.postponed !== undefined && (result === undefined || round.when === "before")) return "postponed";
   if (result !== undefined) return isPass(result) ? "passed" : "failed";
   // A tenant's action may take hours, and what a restore does to the tree says nothing about the release.
-  return trial.tree.some(({ instance }) => instance.action) ? "postponed" : "open";
+  return round.tree.some(({ instance }) => instance.action) ? "postponed" : "open";
 }
 
-export function isPassed(trial: Trial | undefined): boolean {
-  return trial === undefined || thoseThat("passed", trial).length === trial.verifiers.length;
+export function isPassed(round: Round | undefined): boolean {
+  return round === undefined || verificationsThatAre("passed", round).length === round.verifications.length;
 }

@@ -3,14 +3,14 @@
 import type { VerificationRequest } from "../../record/verifications.ts";
 import { needsProof } from "../stored/kind.ts";
 import { isExcused, isFailing } from "./blame.ts";
-import { triedIn } from "./changes.ts";
+import { triedChangesIn } from "./changes.ts";
 import type { Release } from "./release.ts";
 import type { Behind, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
 import { hasMoved, type Member } from "./trees.ts";
-import { isPass, type Verifier } from "./verification-results.ts";
-import { isPassed, type Trial, thoseThat, trialForOthers } from "./verification-rounds.ts";
-import { beginTurn, innermost, inOrder } from "./waves.ts";
+import { isPass, type MemberVerification } from "./verification-results.ts";
+import { isPassed, type Round, roundForOthers, verificationsThatAre } from "./verification-rounds.ts";
+import { beginTurn, innermost, inTurnOrder } from "./waves.ts";
 
 type Standings = readonly Standing[];
 
@@ -27,22 +27,22 @@ const freshMs = 10_000;
  * @param peers the standings in their stage
  */
 export function verifyAndBegin(release: Release, due: readonly Behind[], peers: Standings, all: Standings): Step {
-  const tried = triedIn(release, all);
+  const tried = triedChangesIn(release, all);
   const trees = innermost(due).map((each) =>
-    each.trial?.onlyFor?.every((id) => tried.has(id)) ? { ...each, trial: undefined } : each,
+    each.round?.onlyFor?.every((id) => tried.has(id)) ? { ...each, round: undefined } : each,
   );
   const next = chooseByResults(release, trees, peers, all);
   const gated = peers.filter((each) => each.is === "behind").filter(({ gates }) => gates.length > 0);
   if (next.length === 0) return { do: "wait", for: "gates", trees: gated };
   const step = beginTurn(release, next, peers, tried);
-  const dueMs = Math.max(...release.kinds.map(({ record }) => record.release.dueMs ?? 0)) || release.fleet.nowMs;
-  const trials = step.begins.flatMap(({ trial }) => {
-    if (trial === undefined) return [];
-    const own = { ...trial, sinceMs: dueMs - freshMs };
-    const owed = trialForOthers(own, release);
+  const dueMs = Math.max(...release.activeKinds.map(({ state }) => state.dueMs ?? 0)) || release.snapshot.nowMs;
+  const rounds = step.begins.flatMap(({ round }) => {
+    if (round === undefined) return [];
+    const own = { ...round, sinceMs: dueMs - freshMs };
+    const owed = roundForOthers(own, release);
     return isOpen(owed) ? owed : own;
   });
-  return trials.some(isOpen) ? { do: "wait", for: "verification", trials, dueMs } : step;
+  return rounds.some(isOpen) ? { do: "wait", for: "verification", rounds, dueMs } : step;
 }
 
 /** A tree in which a verification fails already goes last, because it can show no harm. */
@@ -52,22 +52,24 @@ function chooseByResults(
   peers: Standings,
   all: Standings,
 ): readonly Behind[] {
-  const failedIn = ({ trial }: Behind): readonly string[] => thoseThat("failed", trial).map(({ id }) => id);
+  const failedIn = ({ round }: Behind): readonly string[] => verificationsThatAre("failed", round).map(({ id }) => id);
   const failing = due.filter((each) => failedIn(each).length > 0);
   if (failing.length === 0) return due;
   const verified = verifiedIn(release, all);
-  const doubted = release.kinds.some(needsProof)
+  const doubted = release.activeKinds.some(needsProof)
     ? [...new Set(failing.flatMap(failedIn))].filter((id) => !verified.has(id))
     : [];
   for (const id of doubted) {
     const trees = failing.filter((each) => failedIn(each).includes(id));
-    if (trees.length >= failuresOfBroken) return inOrder(trees).slice(0, 1);
+    if (trees.length >= failuresOfBroken) return inTurnOrder(trees).slice(0, 1);
   }
   const others = due.filter((each) => failedIn(each).length === 0);
   if (others.some(({ health }) => health !== "down")) return others;
   // A tree at a gate may yet show that the verification works.
   const unheard = peers.flatMap((each) =>
-    each.is === "behind" && each.gates.length > 0 && failedIn(each).length === 0 ? (each.trial?.verifiers ?? []) : [],
+    each.is === "behind" && each.gates.length > 0 && failedIn(each).length === 0
+      ? (each.round?.verifications ?? [])
+      : [],
   );
   const awaited = doubted.filter((id) => unheard.some((each) => each.id === id));
   const last = failing.filter((each) => !failedIn(each).some((id) => awaited.includes(id)));
@@ -76,37 +78,41 @@ function chooseByResults(
 
 /** The ids of the verifications that have passed in some tree of the release, before its move or afterwards. */
 export function verifiedIn(release: Release, all: Standings): ReadonlySet<string> {
-  const verified = new Set(release.kinds.flatMap(({ record }) => record.release.verified ?? []));
-  for (const { trial } of all) {
-    if (trial === undefined) continue;
-    const earlier = trial.verifiers.filter((each) => isPass(each.before) && ranFor(release, each));
-    for (const { id } of [...earlier, ...thoseThat("passed", trial)]) verified.add(id);
+  const verified = new Set(release.activeKinds.flatMap(({ state }) => state.verified ?? []));
+  for (const { round } of all) {
+    if (round === undefined) continue;
+    const earlier = round.verifications.filter((each) => isPass(each.before) && ranFor(release, each));
+    for (const { id } of [...earlier, ...verificationsThatAre("passed", round)]) verified.add(id);
   }
   return verified;
 }
 
 /** Whether its last run before a move was for this release, and not for one that a fix has replaced. */
-function ranFor({ members }: Release, { before }: Verifier): boolean {
-  return before?.target?.every((revision) => members.some(({ latest }) => latest === revision)) === true;
+function ranFor({ kinds }: Release, { before }: MemberVerification): boolean {
+  return before?.target?.every((revision) => kinds.some(({ latest }) => latest === revision)) === true;
 }
 
 /** A verification stops the release if it has passed before the move, or if it has passed nowhere. */
 export function stopAtFailure(release: Release, all: Standings): Step | undefined {
   const broken = all
     .filter((each) => each.is === "failed")
-    .filter((each) => each.blame === "revision" && each.verifier);
-  if (broken[0]?.verifier !== undefined) {
-    const { member, verifier } = broken[0];
-    return { do: "stop", why: "verification", kind: member.kind, member, verifier, trees: broken };
+    .filter((each) => each.blame === "revision" && each.verification);
+  if (broken[0]?.verification !== undefined) {
+    const { member, verification } = broken[0];
+    return { do: "stop", why: "verification", kind: member.kind, member, verification, trees: broken };
   }
-  const failing = all.filter(({ trial }) => trial?.when === "after" && thoseThat("failed", trial).length > 0);
+  const failing = all.filter(
+    ({ round }) => round?.when === "after" && verificationsThatAre("failed", round).length > 0,
+  );
   if (failing.length === 0) return undefined;
   const verified = verifiedIn(release, all);
   for (const each of failing.filter(({ tree }) => !isExcused(tree))) {
     const member = each.members.find((member) => hasMoved(member) && needsProof(member.kind));
-    const verifier = thoseThat("failed", each.trial).find((one) => ranFor(release, one) && !verified.has(one.id));
-    if (member && verifier)
-      return { do: "stop", why: "verification", kind: member.kind, member, verifier, trees: [each] };
+    const verification = verificationsThatAre("failed", each.round).find(
+      (one) => ranFor(release, one) && !verified.has(one.id),
+    );
+    if (member && verification)
+      return { do: "stop", why: "verification", kind: member.kind, member, verification, trees: [each] };
   }
   return undefined;
 }
@@ -117,25 +123,25 @@ export function stopAtFailure(release: Release, all: Standings): Step | undefine
  * @param sinceMs earlier results do not count
  */
 export function verifyMoved(release: Release, standings: Standings, sinceMs = 0): Step | undefined {
-  const { settings, fleet, members } = release;
-  const open = trialsAfter(standings, sinceMs).filter(isOpen);
+  const { settings, snapshot, kinds } = release;
+  const open = roundsAfter(standings, sinceMs).filter(isOpen);
   if (open.length === 0) return undefined;
-  const isFree = ({ tree }: Trial): boolean =>
-    !fleet.taken.has(tree) || members.some((each) => each === fleet.taken.get(tree));
-  const trials = open.filter((each) => isFree(each) && isSteady(each, release)).slice(0, settings.maxWave);
-  if (trials.length > 0) return { do: "wait", for: "verification", trials };
+  const isFree = ({ tree }: Round): boolean =>
+    !snapshot.taken.has(tree) || kinds.some((each) => each === snapshot.taken.get(tree));
+  const rounds = open.filter((each) => isFree(each) && isSteady(each, release)).slice(0, settings.maxWave);
+  if (rounds.length > 0) return { do: "wait", for: "verification", rounds };
   const trees = standings.filter(({ tree }) => tree === open[0]?.tree);
   return { do: "wait", for: "settling", trees, as: "proof" };
 }
 
 /** A tree that has moved and cannot run a verification holds up its stage until another has passed that one. */
 export function awaitPostponed({ settings }: Release, standings: Standings, sinceMs = 0): Step | undefined {
-  const all = trialsAfter(standings, sinceMs);
-  const postponed = all.filter((each) => thoseThat("postponed", each).length > 0);
-  if (postponed.length === 0 || settings.isHurried) return undefined;
-  const passed = new Set(all.filter(isPassed).flatMap(({ verifiers }) => verifiers.map(({ id }) => id)));
-  const trials = postponed.filter((each) => thoseThat("postponed", each).some(({ id }) => !passed.has(id)));
-  return trials.length > 0 ? { do: "wait", for: "postponed", trials } : undefined;
+  const all = roundsAfter(standings, sinceMs);
+  const postponed = all.filter((each) => verificationsThatAre("postponed", each).length > 0);
+  if (postponed.length === 0 || settings.isApprovedNow) return undefined;
+  const passed = new Set(all.filter(isPassed).flatMap(({ verifications }) => verifications.map(({ id }) => id)));
+  const rounds = postponed.filter((each) => verificationsThatAre("postponed", each).some(({ id }) => !passed.has(id)));
+  return rounds.length > 0 ? { do: "wait", for: "postponed", rounds } : undefined;
 }
 
 /** What the release asks of its instances with this step. An instance ends a run that is no longer asked for. */
@@ -145,37 +151,37 @@ export function requestsOf(
   standings: Standings,
 ): ReadonlyMap<Member, VerificationRequest> {
   const wait = step.do === "wait" ? step : undefined;
-  const asked = wait?.for === "verification" || wait?.for === "postponed" ? wait.trials : [];
-  const others = standings.flatMap(({ trial }) => trial ?? []);
+  const asked = wait?.for === "verification" || wait?.for === "postponed" ? wait.rounds : [];
+  const others = standings.flatMap(({ round }) => round ?? []);
   // After a failure, the rest of its wave still finds out who else needs the fix.
   const isStopped = step.do === "stop" || wait?.for === "halt";
   const hasFailure =
-    isStopped && standings.some((each) => each.is === "failed" && each.verifier && isFailing(each.member));
-  const trials = [
-    ...(hasFailure ? trialsAfter(standings, 0).filter((each) => isOpen(each) && isSteady(each, release)) : []),
-    ...(isStopped ? [] : others.filter(({ verifiers }) => verifiers.some(({ postponed }) => postponed))),
+    isStopped && standings.some((each) => each.is === "failed" && each.verification && isFailing(each.member));
+  const rounds = [
+    ...(hasFailure ? roundsAfter(standings, 0).filter((each) => isOpen(each) && isSteady(each, release)) : []),
+    ...(isStopped ? [] : others.filter(({ verifications }) => verifications.some(({ postponed }) => postponed))),
     ...asked,
   ];
   const requests = new Map<Member, VerificationRequest>();
-  for (const { when, subject, sinceMs, verifiers, tree } of trials) {
+  for (const { when, subject, sinceMs, verifications, tree } of rounds) {
     if (tree.some(({ instance }) => instance.action)) continue;
-    for (const { member } of verifiers) {
-      const names = verifiers.flatMap((each) => (each.member === member ? each.name : []));
+    for (const { member } of verifications) {
+      const names = verifications.flatMap((each) => (each.member === member ? each.name : []));
       requests.set(member, { when, subject, sinceMs, names });
     }
   }
   return requests;
 }
 
-function trialsAfter(standings: Standings, sinceMs: number): readonly Trial[] {
-  return standings.flatMap(({ trial }) => (trial?.when === "after" ? { ...trial, sinceMs } : []));
+function roundsAfter(standings: Standings, sinceMs: number): readonly Round[] {
+  return standings.flatMap(({ round }) => (round?.when === "after" ? { ...round, sinceMs } : []));
 }
 
-function isSteady({ tree }: Trial, { settings: { minReadySeconds }, fleet }: Release): boolean {
-  const latestMs = fleet.nowMs - minReadySeconds * 1000;
+function isSteady({ tree }: Round, { settings: { minReadySeconds }, snapshot }: Release): boolean {
+  const latestMs = snapshot.nowMs - minReadySeconds * 1000;
   return minReadySeconds === 0 || tree.every(({ instance }) => (instance.readySinceMs ?? 0) <= latestMs);
 }
 
-function isOpen(trial: Trial): boolean {
-  return thoseThat("open", trial).length > 0;
+function isOpen(round: Round): boolean {
+  return verificationsThatAre("open", round).length > 0;
 }

@@ -4,13 +4,15 @@ import { byCodeUnit } from "@slipway/objects";
 import type { Turn } from "../../definition/release-record.ts";
 import type { Kind } from "../stored/kind.ts";
 import { isAffected } from "./blame.ts";
-import { idleIn, triableIn } from "./changes.ts";
+import { idleChangesIn, triableChangesIn } from "./changes.ts";
+import { nextInTree } from "./order.ts";
 import type { Release } from "./release.ts";
+import type { Settings } from "./settings.ts";
+import { maxWaveOf } from "./settings.ts";
 import type { Behind, Moving, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
-import { comesAfter, hasMoved, type Member } from "./trees.ts";
-import { verifiersOf } from "./verification-results.ts";
-import { maxWaveOf, nextWaveSize } from "./wave-size.ts";
+import { hasMoved, type Member } from "./trees.ts";
+import { verificationsIn } from "./verification-results.ts";
 
 const healths = ["broken", "ready", "down"] as const;
 
@@ -19,15 +21,15 @@ const healths = ["broken", "ready", "down"] as const;
  * changed workloads run pods come before the others, then those in which more kinds change, nested instances before lone ones, and
  * verified trees before those with only their readiness. The root's key decides the rest.
  */
-export function inOrder(due: readonly Behind[]): readonly Behind[] {
+export function inTurnOrder(due: readonly Behind[]): readonly Behind[] {
   const weightOf = ({ tree, target }: Behind): number =>
     2 * kindsAmong(target.lagging.filter(isAffected)).length + Number(tree.length + tree[0].ancestors.length > 1);
   return due
     .map((each) => ({
       each,
       health: healths.indexOf(each.health),
-      isIdle: Number(idleIn(each).length > 0),
-      weight: 2 * weightOf(each) + Number(each.trial !== undefined || verifiersOf(each.tree).length > 0),
+      isIdle: Number(idleChangesIn(each).length > 0),
+      weight: 2 * weightOf(each) + Number(each.round !== undefined || verificationsIn(each.tree).length > 0),
       key: each.tree[0].instance.key,
     }))
     .sort((a, b) => a.health - b.health || a.isIdle - b.isIdle || b.weight - a.weight || byCodeUnit(a.key, b.key))
@@ -53,7 +55,7 @@ export function beginTurn(
   peers: readonly Standing[],
   tried: ReadonlySet<string>,
 ): Step & { readonly begins: readonly Behind[] } {
-  const ordered = inOrder(innermost(due));
+  const ordered = inTurnOrder(innermost(due));
   const { health, target } = ordered[0] as Behind; // some tree is innermost
   const namesOf = (kinds: readonly Kind[]): readonly string[] => kinds.map(({ name }) => name);
 
@@ -62,7 +64,7 @@ export function beginTurn(
     (is === "updated" || (health === "down" && release.turn?.health === "down"));
   const size = nextWaveSize(peers.filter(passedLastTurn).length, release.settings.maxWave);
   const room = new Map(
-    release.kinds.map((kind) => [
+    release.activeKinds.map((kind) => [
       kind,
       1 + peers.filter((each) => each.is === "updated" && each.proves.includes(kind)).length,
     ]),
@@ -74,8 +76,8 @@ export function beginTurn(
     const risked = kindsAmong(each.target.lagging.filter((member) => isAtRisk(member, health)));
     if (`${namesOf(each.target.kinds)}` !== `${namesOf(target.kinds)}` || risked.some((kind) => room.get(kind) === 0))
       continue;
-    const untried = health === "down" ? [] : triableIn(each).filter((change) => !tried.has(change));
-    if ([...untried, ...idleIn(each).map(({ change }) => change)].some((change) => trying.has(change))) continue;
+    const untried = health === "down" ? [] : triableChangesIn(each).filter((change) => !tried.has(change));
+    if ([...untried, ...idleChangesIn(each).map(({ change }) => change)].some((change) => trying.has(change))) continue;
     for (const change of untried) trying.add(change);
     for (const kind of risked) room.set(kind, (room.get(kind) ?? 1) - 1);
     begins.push(each);
@@ -101,9 +103,13 @@ export function continueTurn(release: Release, turn: Turn, moving: readonly Movi
 }
 
 /** @param lagging for each tree of the turn, the members that have yet to move */
-function move({ kinds, fleet }: Release, turn: Turn, lagging: readonly (readonly Member[])[]): Step & { do: "move" } {
-  const next = lagging.map(findNext);
-  const members = kinds.flatMap((kind) =>
+function move(
+  { activeKinds, snapshot }: Release,
+  turn: Turn,
+  lagging: readonly (readonly Member[])[],
+): Step & { do: "move" } {
+  const next = lagging.map(nextInTree);
+  const members = activeKinds.flatMap((kind) =>
     next
       .flatMap((some) =>
         widen(
@@ -118,16 +124,13 @@ function move({ kinds, fleet }: Release, turn: Turn, lagging: readonly (readonly
   return {
     do: "move",
     members,
-    turn: { ...turn, moved: kindsAmong(members).map(({ name }) => name), sinceMs: fleet.nowMs, isSettled: undefined },
+    turn: {
+      ...turn,
+      moved: kindsAmong(members).map(({ name }) => name),
+      sinceMs: snapshot.nowMs,
+      isSettled: undefined,
+    },
   };
-}
-
-/** Inner instances move first, and siblings by their dependencies. Those are recorded by kind, so they can form a cycle. */
-function findNext(lagging: readonly Member[]): readonly Member[] {
-  const outer = new Set(lagging.flatMap(({ ancestors }) => ancestors));
-  const inner = lagging.filter((each) => !outer.has(each));
-  const free = inner.filter((each) => !inner.some((other) => other.kind !== each.kind && comesAfter(each, other)));
-  return free.length > 0 ? free : inner;
 }
 
 /** Within one tree too, the instances of a kind move one, two, four. */
@@ -156,4 +159,29 @@ function isAtRisk(member: Member, health: Turn["health"]): boolean {
 
 function kindsAmong(members: readonly Member[]): readonly Kind[] {
   return members.map(({ kind }) => kind).filter((kind, index, all) => all.indexOf(kind) === index);
+}
+
+/** Turns begin with one tree, and double up to `maxWave`. `passed` counts the trees that have passed the turn before. */
+function nextWaveSize(passed: number, maxWave: number): number {
+  return Math.max(Math.min(2 * passed, maxWave), 1);
+}
+
+/** The waves in which a kind's members in these trees will move if all goes well, after a wave of `lastSize`. */
+export function forecastWaves(
+  kind: Kind,
+  trees: readonly Behind[],
+  { maxWave }: Settings,
+  lastSize = 0,
+): readonly (readonly Member[])[] {
+  const waves: (readonly Member[])[] = [];
+  for (const health of healths) {
+    const left = inTurnOrder(trees.filter((each) => each.health === health)).flatMap((each) => laggingIn(each, kind));
+    while (left.length > 0) waves.push(left.splice(0, nextWaveSize(waves.at(-1)?.length ?? lastSize, maxWave)));
+  }
+  return waves;
+}
+
+/** The members of one kind that have yet to move in a tree. */
+export function laggingIn({ target }: Behind, kind: Kind): readonly Member[] {
+  return target.lagging.filter((each) => each.kind === kind);
 }

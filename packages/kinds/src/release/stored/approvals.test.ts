@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { approvalsForRelease, approvalsKept, approvalsOfOthers, covers, haste, withApproval } from "./approvals.ts";
+import { approvalsKept, approvalsOfOthers, isApproved, nowFlag, withApproval } from "./approvals.ts";
+import { approvalsForRelease } from "./compat/before-0-3.ts";
 
 const own = { revision: "shop-2" };
 const stage = "tier in (a, b)";
@@ -11,15 +12,16 @@ test.for([
   ["not its own unless it is named", ["store-2"], "shop-2", false],
   ["no later revision", ["shop-2", "store-2"], "store-3", false],
 ] as const)("an approval and --now cover %s", ([, revisions, asked, expected]) => {
-  for (const given of [stage, haste]) expect(covers(withApproval(own, given, revisions), given, asked)).toBe(expected);
+  for (const given of [stage, nowFlag])
+    expect(isApproved(withApproval(own, given, revisions), given, asked)).toBe(expected);
 });
 
 test("an approval of an earlier release covers the revisions that went out with its own, and no successor", () => {
   const first = { ...own, approved: approvalsForRelease({ ...own, approved: [stage] }, ["store-2"]) };
-  expect(covers(first, stage, "store-2")).toBe(true);
+  expect(isApproved(first, stage, "store-2")).toBe(true);
   const read = { ...own, approved: approvalsForRelease(first, ["store-3"]) };
   const second = { ...own, ...approvalsKept(read, ["shop-2", "store-3"]) };
-  expect(["shop-2", "store-2", "store-3"].map((each) => covers(second, stage, each))).toEqual([true, false, false]);
+  expect(["shop-2", "store-2", "store-3"].map((each) => isApproved(second, stage, each))).toEqual([true, false, false]);
 });
 
 test("only the entries for other kinds outlast a revision", () => {

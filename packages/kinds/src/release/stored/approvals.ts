@@ -6,54 +6,49 @@
 import type { RolloutStatus } from "../../definition/definition-status.ts";
 
 /** Stands for `--now` in place of a stage's id. No label selector begins with a dash. */
-export const haste = "--now";
+export const nowFlag = "--now";
 
-export function covers(
-  { approved = [], isHurried, revision: own }: RolloutStatus,
+type Approvals = Pick<RolloutStatus, "revision" | "approved" | "isHurried">;
+
+export function isApproved(
+  { approved = [], isHurried, revision: own }: Approvals,
   stage: string,
   revision: string,
 ): boolean {
   if (revision !== own) return approved.includes(`${stage} for ${revision}`);
-  return stage === haste ? isHurried === true : approved.includes(stage);
+  return stage === nowFlag ? isHurried === true : approved.includes(stage);
 }
 
-/** @param revisions those of linked kinds. For a kind that is linked to no other, there are none. */
+/** Adds the approval of a stage for these revisions of linked kinds. An empty list stands for the kind's own revision. */
 export function withApproval(status: RolloutStatus, stage: string, revisions: readonly string[]): RolloutStatus {
   const isOwn = revisions.length === 0 || revisions.includes(status.revision);
-  const added = [...(isOwn && stage !== haste ? [stage] : []), ...revisions.map((each) => `${stage} for ${each}`)];
+  const added = [...(isOwn && stage !== nowFlag ? [stage] : []), ...revisions.map((each) => `${stage} for ${each}`)];
   return {
     ...status,
     ...(added.length > 0 && { approved: [...new Set([...(status.approved ?? []), ...added])] }),
-    ...(isOwn && stage === haste && { isHurried: true }),
+    ...(isOwn && stage === nowFlag && { isHurried: true }),
   };
 }
 
 /** The entries that cover other revisions than the status's own. They outlast that revision. */
 export function approvalsOfOthers({ approved = [], revision }: RolloutStatus): readonly string[] | undefined {
-  const others = approved.filter((entry) => ![undefined, revision].includes(revisionIn(entry)));
+  const others = approved.filter((entry) => ![undefined, revision].includes(revisionOfApproval(entry)));
   return others.length > 0 ? others : undefined;
 }
 
 /** Keeps only what was approved for these revisions. The names of the others may return, and need new approvals then. */
 export function approvalsKept(
-  status: RolloutStatus,
+  status: Approvals,
   revisions: readonly string[],
 ): Pick<RolloutStatus, "approved" | "isHurried"> {
-  const approved = status.approved?.filter((entry) => revisions.includes(revisionIn(entry) ?? status.revision));
+  const approved = status.approved?.filter((entry) => revisions.includes(revisionOfApproval(entry) ?? status.revision));
   return {
     approved: approved?.length ? approved : undefined,
     isHurried: revisions.includes(status.revision) ? status.isHurried : undefined,
   };
 }
 
-/** A stage that an earlier release of Slipway has approved names no revision, and covers those that went out `together` with its own. */
-export function approvalsForRelease(status: RolloutStatus, together: readonly string[]): RolloutStatus["approved"] {
-  const { approved = [], revision } = status;
-  return approved
-    .filter((entry) => revisionIn(entry) === undefined && !approved.includes(`${entry} for ${revision}`))
-    .reduce((next, stage) => withApproval(next, stage, [revision, ...together]), status).approved;
-}
-
-function revisionIn(entry: string): string | undefined {
+/** The revision that an entry of `approved` names. An entry for the kind's own revision names none. */
+export function revisionOfApproval(entry: string): string | undefined {
   return / for (\S+)$/.exec(entry)?.[1];
 }

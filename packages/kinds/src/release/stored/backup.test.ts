@@ -6,7 +6,7 @@ import {
   rolloutAnnotation,
   rolloutRecordOf,
 } from "../../definition/rollout-record.ts";
-import { recordOf, statusAfterRestore } from "./backup.ts";
+import { backupRecordOf, statusAfterRestore } from "./backup.ts";
 
 const empty = { revision: "new", completedRevisions: ["old"], withdrawn: [], rollout: undefined, instances: [] };
 const definitionWith = (instances: readonly RecordedInstances[]) => ({
@@ -20,7 +20,7 @@ const record = (before: readonly RecordedInstances[], running: Record<string, st
     namespace: parseKey(key).namespace,
     revision,
   }));
-  return recordOf(definitionWith(before) as never, instances, "old", new Date("2026-03-01T12:00:00Z"));
+  return backupRecordOf(definitionWith(before) as never, instances, "old", new Date("2026-03-01T12:00:00Z"));
 };
 const a = { revision: "new", keys: ["x/a"] };
 
@@ -43,7 +43,7 @@ test("the record stays the same while a wave moves", () => {
   };
   for (const revision of ["", "old", "new"]) {
     const instances = [{ key: "x/a", namespace: "x", revision }];
-    expect(recordOf(definition as never, instances, "old", new Date()).instances).toEqual([a]);
+    expect(backupRecordOf(definition as never, instances, "old", new Date()).instances).toEqual([a]);
   }
 });
 

@@ -9,9 +9,8 @@ import {
 } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { type RecordedInstances, type RolloutRecord, rolloutRecordOf } from "../../definition/rollout-record.ts";
-import { openWaveOf } from "../decide/assignment.ts";
 import type { RolloutInstance } from "./instance.ts";
-import { firstStatus } from "./rollout-status.ts";
+import { openWaveOf, statusOfNewRevision } from "./rollout-status.ts";
 
 /** How long the revision of a deleted instance is kept for a restore. */
 const keptDays = 30;
@@ -26,7 +25,7 @@ type Entry = Omit<RecordedInstances, "keys"> & { readonly key: string };
  *
  * @param hold the namespaces that the kind holds, or a kind that nests it
  */
-export function recordOf(
+export function backupRecordOf(
   definition: KindDefinition,
   instances: readonly Pick<RolloutInstance, "key" | "namespace" | "revision">[],
   stable: string,
@@ -95,7 +94,7 @@ export function statusAfterRestore(record: RolloutRecord, published: string): De
   const rollout: RolloutStatus =
     record.rollout?.revision === published
       ? { ...record.rollout, gate: undefined }
-      : firstStatus(published, record.rollout, stable);
+      : statusOfNewRevision(published, record.rollout, stable);
   if (stable === published || rollout.stopped !== undefined) return { revision, completedRevisions, rollout };
   const message = "the kind was restored before this rollout was complete. Resume it once the instances are ready";
   return { revision, completedRevisions, rollout: { ...rollout, stopped: { reason: "RolloutStopped", message } } };

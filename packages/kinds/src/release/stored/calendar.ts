@@ -1,6 +1,6 @@
 /** The stage and the maintenance window of each namespace. */
 
-import { formatTime, type KubernetesObject, parseLabelSelector } from "@slipway/objects";
+import { type KubernetesObject, parseLabelSelector } from "@slipway/objects";
 import type { RolloutSettings, RolloutStage } from "../../definition/kind-definition.ts";
 import { type WindowState, windowAnnotation, windowAt } from "./maintenance-window.ts";
 
@@ -19,12 +19,8 @@ export function stagesOf({ stages = [] }: RolloutSettings): readonly RolloutStag
 }
 
 /** A status names a stage by its selector, so that an approval does not pass to another stage when the list is edited. */
-export function idOf({ namespaceSelector = "*" }: RolloutStage): string {
+export function stageIdOf({ namespaceSelector = "*" }: RolloutStage): string {
   return namespaceSelector;
-}
-
-export function titleOf({ namespaceSelector = "all other namespaces" }: RolloutStage, index: number): string {
-  return `stage ${index + 1} (${namespaceSelector})`;
 }
 
 export function calendarOf(settings: RolloutSettings, find: FindNamespace, nowMs: number): Calendar {
@@ -43,15 +39,6 @@ export function calendarOf(settings: RolloutSettings, find: FindNamespace, nowMs
       return text === undefined ? { state: "open" } : stateOf(text);
     }),
   };
-}
-
-/** Returns `undefined` if the window is open. */
-export function describeWindow(namespace: string, calendar: Calendar): string | undefined {
-  const window = calendar.windowOf(namespace);
-  if (window.state === "open") return undefined;
-  const fact =
-    window.state === "closed" ? `which opens at ${formatTime(new Date(window.opensMs))}` : `whose ${window.problem}`;
-  return `the maintenance window of Namespace ${namespace}, ${fact}`;
 }
 
 function remembering<Value>(compute: (key: string) => Value): (key: string) => Value {

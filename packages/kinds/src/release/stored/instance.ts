@@ -34,44 +34,42 @@ export interface RolloutInstance {
   /** `false` while the instance is paused or being deleted, because it then runs no code. */
   readonly isActive: boolean;
   readonly isDeleted?: boolean | undefined;
-  /** Differs after an edit, and for a namesake. */
+  /** The uid and the generation, which differ after an edit, and for a new instance of the same name. */
   readonly specId?: string | undefined;
   /** For each custom child that waits for one of another kind, the two kinds: `acme.example/Front acme.example/Store`. */
   readonly dependencies?: readonly string[] | undefined;
   readonly isReady: boolean;
-  /** The message of a ready instance, if it says more than that, such as that a claim has yet to grow. */
-  readonly notes?: string | undefined;
-  /** When it last became ready, in milliseconds since 1970. */
+  /** What a ready instance still reports, such as that a claim has yet to grow. The text serves only to tell when that changes. */
+  readonly findings?: string | undefined;
+  /** When the instance last became ready, in milliseconds since 1970. */
   readonly readySinceMs?: number | undefined;
-  /** Since when it has not been ready. A new spec or revision begins this time anew, until the instance stalls. */
+  /** Since when the instance has not been ready. A new spec or revision begins this time anew, until the instance stalls. */
   readonly downSinceMs?: number | undefined;
-  /** What its last change of revision has done to it, if that is known. */
+  /** What the last change of revision has done to the instance, if that is known. */
   readonly change?: RevisionChange | undefined;
   /** `reason: message`, if the instance is stalled. */
   readonly stall?: string | undefined;
   /** Why the instance is not ready, once the controller has said so about its present spec. */
   readonly trouble?: { readonly reason: string; readonly message: string; readonly isStalled: boolean } | undefined;
-  /** Whether it is down only because the definition or the roles of its kind no longer serve its code. */
+  /** Whether the instance is down only because the definition or the roles of its kind no longer serve its code. */
   readonly hasLostRight?: boolean | undefined;
   /** Since when `Ready` has been false without a break. */
   readonly unreadySinceMs?: number | undefined;
-  /** The id of the instance that nests it, or has done so. */
+  /** The id of the instance that nests this one, or has done so. */
   readonly parentId?: string | undefined;
-  /** Whether it has such an id, and has come from a backup, so that a missing parent may be on its way. */
+  /** Whether the instance is nested, and has come from a backup, so that a missing parent may be on its way. */
   readonly isRestoredChild?: boolean | undefined;
-  /** Whether its tree is held or skipped, if the reader has looked at that. */
-  readonly isHeld?: boolean | undefined;
-  /** While it runs one, the instance joins no wave. */
+  /** The action that the instance is running. Meanwhile it joins no wave. */
   readonly action?: RunningAction | undefined;
-  /** @default none */
+  /** The instance's verifications, with their last results. @default none */
   readonly verifications?: readonly Verification[] | undefined;
-  /** For a plan: those that are no verifications, such as `Job/smoke`. @default none */
+  /** For a plan: the `post-upgrade` hooks that are no verifications, such as `Job/smoke`. @default none */
   readonly postUpgradeHooks?: readonly string[] | undefined;
 }
 
 export type RunningAction = {
   readonly name: string;
-  /** Of the instance that runs it. */
+  /** The kind and the key of the instance that runs the action. */
   readonly kind: string;
   readonly key: string;
 };
@@ -97,7 +95,6 @@ function asReported(instance: KubernetesObject): RolloutInstance {
     metadata.labels?.[instanceLabel],
   ];
   const [run, verifications] = [runningActionOf(instance), verificationsOf(instance)];
-  const message = textAt(trueCondition(instance, "Ready"), "message");
   return {
     key: formatKey(metadata),
     namespace: metadata.namespace ?? "",
@@ -107,7 +104,7 @@ function asReported(instance: KubernetesObject): RolloutInstance {
     specId: `${metadata.uid}/${metadata.generation}`,
     dependencies: dependenciesOf(instance),
     isReady: trueCondition(instance, "Ready") !== undefined,
-    notes: message.includes(". ") ? message : undefined,
+    findings: ready?.status === "True" ? findingsOf(instance) : undefined,
     readySinceMs: Date.parse(textAt(trueCondition(instance, "Ready"), "lastTransitionTime")) || undefined,
     downSinceMs: downSinceOf(instance),
     unreadySinceMs: ready?.status === "False" ? Date.parse(textAt(ready, "lastTransitionTime")) : undefined,
@@ -126,6 +123,13 @@ function asReported(instance: KubernetesObject): RolloutInstance {
       isStalled: cause === stall,
     },
   };
+}
+
+function findingsOf(instance: KubernetesObject): string | undefined {
+  const own = storedFindingsOf(instance).filter(({ reason }) => reason !== "NewRevision");
+  return own.length === 0
+    ? undefined
+    : JSON.stringify(own.map(({ reason, child, facts }) => [reason, child?.name, facts]));
 }
 
 function postUpgradeHooksOf(instance: KubernetesObject): readonly string[] | undefined {

@@ -1,23 +1,19 @@
 /** One of some kinds that are linked by nesting, as the scheduler sees it. Lists of them have each kind after those that it nests. */
 
-import {
-  isLatestWithdrawn,
-  type RevisionRecord,
-  savedAnnotation,
-  statusOf,
-} from "../../definition/definition-status.ts";
+import { isLatestWithdrawn, savedAnnotation, statusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition, RolloutSettings } from "../../definition/kind-definition.ts";
 import { findStageProblems } from "../../definition/stage-problems.ts";
-import { historyOf, isUnproven, type RevisionHistory } from "../decide/revision-change.ts";
 import { type Calendar, calendarOf, type FindNamespace } from "./calendar.ts";
-import { readRecord } from "./compat/read-record.ts";
 import type { RolloutInstance } from "./instance.ts";
 import { nameOf, nestedKinds } from "./links.ts";
-import { withoutProgress } from "./rollout-status.ts";
+import type { ReleaseState } from "./release-state.ts";
+import { formatState, releaseStateOf, stateWithoutProgress } from "./release-state.ts";
+import { isUnproven, type RevisionHistory, revisionHistoryOf } from "./revisions.ts";
+import { firstReleaseOf } from "./rollout-status.ts";
 
 /** What the caller knows about a kind. */
 export interface KindFacts {
-  /** Its `status.revision` is the latest accepted one. */
+  /** The definition, whose `status.revision` is the latest accepted revision. */
   readonly definition: KindDefinition;
   readonly instances: readonly RolloutInstance[];
   /** @default the last completed revision */
@@ -33,7 +29,7 @@ export interface KindFacts {
   readonly check?: { readonly rejection: string | undefined } | undefined;
   /** The instances whose children the revision is known to leave as they are. @default none */
   readonly unaffected?: ReadonlySet<string> | undefined;
-  /** By instance, as far as a check has told. @default none are known */
+  /** What the revision does to each instance, as far as a check has told. @default none are known */
   readonly effects?: ReadonlyMap<string, Effects | undefined> | undefined;
   /** Whether a check could tell what the revision changes in an instance, and none has. @default it could not */
   readonly isUnchecked?: ((key: string) => boolean) | undefined;
@@ -45,12 +41,12 @@ export interface Effects {
   /** The changes to the templates of workloads that run no pod. */
   readonly idle: readonly { readonly change: string; readonly workload: string }[];
   readonly changesStatus: boolean;
-  /** Those that it will have, if the render was complete. */
+  /** The verifications that the instance will have. The list is absent if the render has stopped at a need. */
   readonly verifications?: readonly { readonly name: string; readonly isChanged: boolean }[] | undefined;
 }
 
 export interface Kind extends Omit<KindFacts, "stable">, RevisionHistory {
-  /** Of the definition. */
+  /** The name of the definition. */
   readonly name: string;
   readonly latest: string;
   readonly isWithdrawn: boolean;
@@ -59,9 +55,11 @@ export interface Kind extends Omit<KindFacts, "stable">, RevisionHistory {
   readonly hasValidStages: boolean;
   readonly settings: RolloutSettings;
   readonly calendar: Calendar;
-  /** The names of the kinds that it nests, at any depth. */
+  /** The names of the kinds that this kind nests, at any depth. */
   readonly nested: readonly string[];
-  readonly record: RevisionRecord;
+  readonly state: ReleaseState;
+  /** The revisions with which the latest one first went out. */
+  readonly firstRelease: readonly string[] | undefined;
 }
 
 export function kindsOf(all: readonly KindFacts[], find: FindNamespace = () => undefined, nowMs = 0): readonly Kind[] {
@@ -70,40 +68,40 @@ export function kindsOf(all: readonly KindFacts[], find: FindNamespace = () => u
     const { definition } = facts;
     const { rollout = {}, scope } = definition.spec;
     const nested = nestedKinds(definition, definitions);
-    const record = withCheck(readRecord(definition, definitions), facts, nested);
-    const history = historyOf(definition);
+    const state = withCheck(releaseStateOf(definition, definitions), facts, nested);
+    const history = revisionHistoryOf(definition);
     const hasValidStages = findStageProblems(rollout, scope).length === 0;
     const settings = hasValidStages ? rollout : { ...rollout, stages: undefined };
     return {
       ...facts,
       ...history,
       stable: facts.stable ?? history.stable,
-      interrupted: record.interrupted,
+      interrupted: state.interrupted,
       name: nameOf(definition),
-      latest: record.revision,
+      latest: state.revision,
       isWithdrawn: isLatestWithdrawn(definition),
-      isSaved: definition.metadata.annotations?.[savedAnnotation] === record.revision,
+      isSaved: definition.metadata.annotations?.[savedAnnotation] === state.revision,
       hasValidStages,
       settings,
       calendar: calendarOf(settings, find, nowMs),
       nested: nested.map(nameOf),
-      record,
+      firstRelease: firstReleaseOf(formatState(state)),
+      state,
     };
   });
 }
 
 /** A rejection lasts only while the nested kinds keep their revisions, because the failure may have been in those. */
-function withCheck(record: RevisionRecord, { check }: KindFacts, nested: readonly KindDefinition[]): RevisionRecord {
-  const { rejectedWith: before, ...release } = record.release;
+function withCheck(state: ReleaseState, { check }: KindFacts, nested: readonly KindDefinition[]): ReleaseState {
   const rejectedWith = nested.flatMap((each) => (isLatestWithdrawn(each) ? [] : (statusOf(each).revision ?? [])));
-  const wasRejected = record.stopped?.reason === "RevisionRejected";
-  const stands = wasRejected && (before ?? rejectedWith).join() === rejectedWith.join();
-  if (stands) return { ...record, release: { ...release, rejectedWith } };
-  const open = { ...(wasRejected ? withoutProgress(record) : record), release };
+  const wasRejected = state.stopped?.reason === "RevisionRejected";
+  const stands = wasRejected && (state.rejectedWith ?? rejectedWith).join() === rejectedWith.join();
+  if (stands) return { ...state, rejectedWith };
+  const open = { ...(wasRejected ? stateWithoutProgress(state) : state), rejectedWith: undefined };
   if (check === undefined) return open;
   if (check.rejection === undefined) return { ...open, isChecked: true };
   const stopped = { reason: "RevisionRejected", message: check.rejection } as const;
-  return { ...open, stopped, release: { ...release, rejectedWith } };
+  return { ...open, stopped, rejectedWith };
 }
 
 /** Whether the latest revision has yet to become the stable one, and still may. */
@@ -111,28 +109,25 @@ export function isUnderWay({ stable, latest, isWithdrawn }: Kind): boolean {
   return stable !== latest && !isWithdrawn;
 }
 
-export function isArriving({ record, isWithdrawn }: Kind): boolean {
-  return record.release.isArriving === true && !isWithdrawn;
+/** Whether the latest revision has yet to begin, because the rest of its release may still be on its way. */
+export function isArriving({ state, isWithdrawn }: Kind): boolean {
+  return state.isArriving === true && !isWithdrawn;
 }
 
-/** A stop for lack of proof does not count, because each step decides that anew. */
-export function isStopped({ record: { stopped } }: Kind): boolean {
+/** Whether the kind has stopped its release. A stop for lack of proof does not count, because each step decides that anew. */
+export function isStopped({ state: { stopped } }: Kind): boolean {
   return stopped !== undefined && !stopped.lacksProof;
 }
 
-export function isPaused({ record, isWithdrawn }: Kind): boolean {
-  return record.paused !== undefined && !isWithdrawn;
+export function isPaused({ state, isWithdrawn }: Kind): boolean {
+  return state.paused !== undefined && !isWithdrawn;
 }
 
+/** Whether some tree has to pass with the latest revision before that becomes stable. */
 export function needsProof(kind: Kind): boolean {
   return !kind.isSaved && isUnproven(kind.latest, kind);
 }
 
 export function canShareTree(a: Kind, b: Kind, all: readonly Kind[]): boolean {
   return all.some((root) => [a, b].every((each) => each === root || root.nested.includes(each.name)));
-}
-
-/** A record leaves out its empty lists. */
-export function unlessEmpty<Item>(items: readonly Item[] | undefined): readonly Item[] | undefined {
-  return items?.length ? items : undefined;
 }

@@ -12,7 +12,7 @@ export function nests(outer: KindDefinition, inner: KindDefinition): boolean {
   return childResourcesOf(outer).includes(nameOf(inner));
 }
 
-/** A kind that a sync has dropped from `creates` stays among them while its instances are still nested. */
+/** The resources of a kind's children. A kind that a sync has dropped from `creates` stays while its instances are still nested. */
 export function childResourcesOf(definition: KindDefinition): readonly string[] {
   const { creates } = definition.spec;
   const dropped = statusOf(definition).rollout?.release?.nests?.filter((name) => !creates.includes(name));
@@ -26,7 +26,7 @@ export function nestedKinds(outer: KindDefinition, all: readonly KindDefinition[
 
 /** Parts the kinds into those that are linked, in either direction and at any distance. Each kind comes after those that it nests. */
 export function linkKinds(all: readonly KindDefinition[]): readonly (readonly KindDefinition[])[] {
-  return connect(all, nests).map((linked) => {
+  return connectedGroups(all, nests).map((linked) => {
     const depths = new Map(linked.map((each) => [each, nestedKinds(each, linked).length]));
     return linked.toSorted((a, b) => (depths.get(a) ?? 0) - (depths.get(b) ?? 0) || (nameOf(a) < nameOf(b) ? -1 : 1));
   });
@@ -39,7 +39,7 @@ export function linkedWith(kind: KindDefinition, all: readonly KindDefinition[])
 }
 
 /** Parts the items into those that `joins` connects, whichever way round. They keep their order. */
-export function connect<Item extends object>(
+export function connectedGroups<Item extends object>(
   items: readonly Item[],
   joins: (a: Item, b: Item) => boolean,
 ): readonly (readonly Item[])[] {
@@ -52,7 +52,7 @@ export function connect<Item extends object>(
   return parts;
 }
 
-/** Begins with `start`. */
+/** `start`, and then all items that `next` leads to from it, at any distance. */
 export function reachable<Item>(start: Item, next: (from: Item) => readonly Item[]): readonly Item[] {
   const found = new Set([start]);
   for (const from of found) for (const each of next(from)) found.add(each);

@@ -3,6 +3,7 @@
 import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
 import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import type { Reason } from "../../definition/outcome.ts";
+import { lastCompleted } from "./revisions.ts";
 
 export interface DefinitionState {
   /** `unseen`: the controller has not reported on the latest change. */
@@ -35,4 +36,30 @@ export function stateOf(definition: KubernetesObject): DefinitionState {
     };
   }
   return { state: conditionOf(definition, "Stalled")?.status === "True" ? "stalled" : "reconciling", reason, message };
+}
+
+export const kindPhases = ["Pending", "RollingOut", "Complete", "Stopped", "Withdrawn", "Refused", "Deleting"] as const;
+
+/** `Pending`: the controller has not accepted the latest change yet. `Refused`: it will not. */
+export type KindPhase = (typeof kindPhases)[number];
+
+export function kindPhaseOf(definition: KubernetesObject): KindPhase {
+  const { state, reason } = stateOf(definition);
+  if (state === "unseen") return "Pending";
+  if (state === "ready") return statusOf(definition).rollout?.gate === undefined ? "Complete" : "RollingOut";
+  if (reason === "RolloutStopped" || reason === "RevisionRejected") return "Stopped";
+  if (reason === "RollingOut" || reason === "Withdrawn" || reason === "Deleting") return reason;
+  return state === "stalled" ? "Refused" : "Pending";
+}
+
+/** `stable` is what new instances get. `abandoned` was replaced before its rollout was complete. */
+export type RevisionState = "rolling out" | "stopped" | "withdrawn" | "stable" | "superseded" | "abandoned";
+
+export function revisionStateOf(name: string, definition: KubernetesObject): RevisionState {
+  const { revision, completedRevisions = [], rollout } = statusOf(definition);
+  if (withdrawnOf(definition).includes(name)) return "withdrawn";
+  if (name === revision && rollout?.revision === name && rollout.stopped !== undefined) return "stopped";
+  if (name === lastCompleted(definition)) return "stable";
+  if (name === revision) return "rolling out";
+  return completedRevisions.includes(name) ? "superseded" : "abandoned";
 }

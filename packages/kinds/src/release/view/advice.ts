@@ -2,15 +2,14 @@
 
 import { remedy } from "@slipway/objects/facts";
 import { statusOf } from "../../definition/definition-status.ts";
+import { canUndo } from "../decide/return.ts";
 import { isUnderWay, type Kind } from "../stored/kind.ts";
-import { stateOf } from "../stored/report.ts";
-import { commandTargetOf } from "../stored/rollout-status.ts";
+import { kindPhaseOf, stateOf } from "../stored/report.ts";
 import { urgencyOf } from "./choose-release.ts";
-import { offeredActions } from "./gate-status.ts";
-import { resume, splitAdvice, titleOfKind } from "./gates.ts";
-import { kindPhaseOf } from "./kind-status.ts";
+import { splitAdvice } from "./gates.ts";
 import type { Advice, ReleaseView } from "./release-view.ts";
 import { describeHalted } from "./stops.ts";
+import { commandTargetOfKind, resumeCommand, titleOfKind } from "./words.ts";
 
 /**
  * The kind that has stopped, or else the one whose phase is most urgent, the one that moves, or the outermost.
@@ -19,7 +18,7 @@ import { describeHalted } from "./stops.ts";
  */
 export function leadOf(kinds: readonly Kind[]): Kind {
   const rank = (kind: Kind): number => (stopOf(kind) ? -1 : urgencyOf(kind.definition));
-  const isMoving = ({ name, record }: Kind): number => Number(record.release.turn?.moved.includes(name) === true);
+  const isMoving = ({ name, state }: Kind): number => Number(state.turn?.moved.includes(name) === true);
   return kinds.toSorted((a, b) => rank(a) - rank(b) || isMoving(b) - isMoving(a))[0] as Kind;
 }
 
@@ -40,7 +39,7 @@ export function adviseOn(
     // An undo of a kind that is on its way back would withdraw its stable revision.
     const next = isUnderWay(lead)
       ? undo(lead, "To go back with the rest")
-      : { text: "To go on", command: resume(lead) };
+      : { text: "To go on", command: resumeCommand(lead) };
     return { message: describeHalted(lead, by, "withdrawn"), next };
   }
   if (phase === "Stopped" && by !== undefined) {
@@ -52,7 +51,7 @@ export function adviseOn(
   if (phase === "Withdrawn") {
     const withdrawn = kinds.filter(({ isWithdrawn }) => isWithdrawn).map(({ latest }) => latest);
     const message = `an undo has withdrawn ${withdrawn.join(", ")}`;
-    const rest = kinds.filter(({ definition }) => offeredActions(definition).includes("undo"));
+    const rest = kinds.filter(({ definition }) => canUndo(definition));
     if (rest[0] === undefined) return { message, next: { text: "Publish corrected code" } };
     const next = undo(rest[0], "Publish corrected code, or go back with the rest");
     return { message: `${message}, but not ${rest.map(({ latest }) => latest).join(", ")}`, next };
@@ -66,19 +65,20 @@ export function adviseOn(
   return { message: phase === "Complete" ? "" : message };
 }
 
-function stopOf({ definition }: Kind): Kind["record"]["stopped"] {
+function stopOf({ definition }: Kind): Kind["state"]["stopped"] {
   return kindPhaseOf(definition) === "Stopped" ? statusOf(definition).rollout?.stopped : undefined;
 }
 
 /** A stop at which nothing has failed lacks a proof, or has come with a restore. */
 function adviseOnStop(kind: Kind): Advice {
   const { stopped, down } = statusOf(kind.definition).rollout ?? {};
-  if (stopped?.lacksProof) return { text: "To do without proof", command: resume(kind) };
-  if (stopped?.reason === "RolloutStopped" && down === undefined) return { text: "To go on", command: resume(kind) };
+  if (stopped?.lacksProof) return { text: "To do without proof", command: resumeCommand(kind) };
+  if (stopped?.reason === "RolloutStopped" && down === undefined)
+    return { text: "To go on", command: resumeCommand(kind) };
   return undo(kind, "Publish corrected code, or go back");
 }
 
-function undo({ definition, record }: Kind, text: string): Advice {
-  if (!offeredActions(definition).includes("undo")) return { text: "Publish corrected code" };
-  return { text, command: remedy("Undo", commandTargetOf(definition.spec.kind, record)) };
+function undo(kind: Kind, text: string): Advice {
+  if (!canUndo(kind.definition)) return { text: "Publish corrected code" };
+  return { text, command: remedy("Undo", commandTargetOfKind(kind)) };
 }

@@ -5,7 +5,7 @@ import { entriesOf } from "../../definition/history.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { releaseOf } from "../decide/grouping.ts";
 import { nestedKinds } from "../stored/links.ts";
-import { type KindPhase, kindPhaseOf } from "./kind-status.ts";
+import { type KindPhase, kindPhaseOf } from "../stored/report.ts";
 
 const byUrgency: readonly KindPhase[] = [
   "Refused",
@@ -27,7 +27,7 @@ export function urgencyOf(definition: KindDefinition): number {
  * because people know the kind that tenants order.
  */
 export function chooseRelease(named: KindDefinition, linked: readonly KindDefinition[]): readonly KindDefinition[] {
-  const own = membersOf(named, linked);
+  const own = kindsReleasedWith(named, linked);
   if (own.some((each) => kindPhaseOf(each) !== "Complete")) return own;
   const isNews = (inner: KindDefinition): boolean =>
     kindPhaseOf(inner) === "Withdrawn"
@@ -37,19 +37,19 @@ export function chooseRelease(named: KindDefinition, linked: readonly KindDefini
     .flatMap((each) => nestedKinds(each, linked))
     .filter(isNews)
     .sort((a, b) => urgencyOf(a) - urgencyOf(b));
-  return inner === undefined ? own : membersOf(inner, linked);
+  return inner === undefined ? own : kindsReleasedWith(inner, linked);
 }
 
 /**
  * A withdrawn revision still names the kinds that have gone on without it, and those are left out. A stable revision that was
  * published again is no member of the release that it came with, so it is shown alone until it has returned.
  */
-function membersOf(definition: KindDefinition, linked: readonly KindDefinition[]): readonly KindDefinition[] {
-  const members = releaseOf(definition, linked).filter(
+function kindsReleasedWith(definition: KindDefinition, linked: readonly KindDefinition[]): readonly KindDefinition[] {
+  const kinds = releaseOf(definition, linked).filter(
     (each) => isLatestWithdrawn(each) || releaseOf(each, linked).includes(definition),
   );
-  const isAlone = !members.includes(definition) && kindPhaseOf(definition) !== "Complete";
-  return isAlone || members.length === 0 ? [definition] : members;
+  const isAlone = !kinds.includes(definition) && kindPhaseOf(definition) !== "Complete";
+  return isAlone || kinds.length === 0 ? [definition] : kinds;
 }
 
 function lastTimeOf(definition: KindDefinition): string {

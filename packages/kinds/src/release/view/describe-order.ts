@@ -1,63 +1,52 @@
 /** How a plan tells the order in which the kinds of a release reach a tree. */
 
-import type { KindDefinition } from "../../definition/kind-definition.ts";
-import type { RolloutInstance } from "../stored/instance.ts";
-import { nestedKinds, nests, reachable } from "../stored/links.ts";
+import { unsetsFieldOf } from "../decide/arrival.ts";
+import type { KindOrder } from "../decide/order.ts";
+import { kindOrdersIn } from "../decide/order.ts";
+import type { Snapshot } from "../decide/release.ts";
+import type { Kind } from "../stored/kind.ts";
+import { reachable } from "../stored/links.ts";
+import { titleOfKind } from "./words.ts";
 
 /**
- * @param linked inner kinds first
- * @param changed those with instances to move
- * @param retiring those that remove a field which an outer kind has to unset first
- * @returns all of `linked` in that order, and what a plan says about it
+ * Returns the linked kinds in that order, and what a plan says about it.
+ *
+ * @param changed the kinds with instances to move
+ * @param retiring the kinds that remove a field which an outer kind has to unset first
  */
 export function describeOrder(
-  linked: readonly KindDefinition[],
-  changed: readonly KindDefinition[],
-  retiring: readonly KindDefinition[],
-  instances: readonly Pick<RolloutInstance, "dependencies">[],
-): { readonly ordered: readonly KindDefinition[]; readonly notes: readonly string[] } {
-  const pairs = new Set(instances.flatMap(({ dependencies = [] }) => dependencies));
-  const idOf = ({ spec }: KindDefinition): string => `${spec.group}/${spec.kind}`;
-  const depends = (later: KindDefinition, earlier: KindDefinition): boolean =>
-    pairs.has(`${idOf(later)} ${idOf(earlier)}`);
-  const follows = (later: KindDefinition, earlier: KindDefinition): boolean =>
-    nests(later, earlier) ||
-    linked.some(
-      (each) =>
-        depends(each, earlier) &&
-        !depends(earlier, each) &&
-        (each === later || nestedKinds(each, linked).includes(later)),
-    );
-  const depthOf = (kind: KindDefinition): number =>
-    reachable(kind, (from) => linked.filter((each) => follows(from, each))).length;
-  const isFirst = (kind: KindDefinition): boolean =>
-    changed.includes(kind) && retiring.some((each) => nests(kind, each));
-  const ordered = linked.toSorted(
-    (a, b) => Number(isFirst(b)) - Number(isFirst(a)) || (isFirst(a) ? -1 : 1) * (depthOf(a) - depthOf(b)),
-  );
-  const [first, rest] = [true, false].map((side) =>
-    ordered.filter((each) => changed.includes(each) && isFirst(each) === side),
-  );
-  const list = (kinds: readonly KindDefinition[] = [], separator = " and "): string =>
-    kinds.map(({ spec }) => spec.kind).join(separator);
-  const notes = [
-    ...(first?.length
-      ? [
-          `This is two releases, because ${list(retiring)} retires a field that is still set: first ${list(first)} through all stages, and then ${list(rest)}.`,
-        ]
-      : []),
-    ...((rest?.length ?? 0) > 1
-      ? [`The release moves tree by tree, and within each in this order: ${list(rest, ", ")}.`]
-      : []),
-    ...(rest ?? []).flatMap((later) =>
-      (rest ?? [])
-        .filter((earlier) => depends(later, earlier))
-        .map((earlier) =>
-          depends(earlier, later)
-            ? `Warning: the dependency of ${later.spec.kind} on ${earlier.spec.kind} is ignored in a tree that also has the opposite one, because the orders form a cycle.`
-            : `${later.spec.kind} rolls out after ${earlier.spec.kind}, on which it depends.`,
-        ),
-    ),
+  { kinds, forest }: Pick<Snapshot, "kinds" | "forest">,
+  changed: readonly Kind[],
+  retiring: readonly Kind[],
+): { readonly ordered: readonly Kind[]; readonly notes: readonly string[] } {
+  const orders = kindOrdersIn(forest.trees);
+  const isCyclic = ({ later, earlier }: KindOrder): boolean =>
+    orders.some((each) => each.later === earlier && each.earlier === later);
+  const before = (kind: Kind): readonly Kind[] => [
+    ...kinds.filter(({ name }) => kind.nested.includes(name)),
+    ...orders.flatMap((each) => (each.later === kind && !isCyclic(each) ? each.earlier : [])),
   ];
-  return { ordered, notes };
+  const sorted = kinds.toSorted((a, b) => reachable(a, before).length - reachable(b, before).length);
+  const first = sorted.filter((each) => changed.includes(each) && unsetsFieldOf(retiring, each)).reverse();
+  const others = sorted.filter((each) => !first.includes(each));
+  const rest = others.filter((each) => changed.includes(each));
+
+  const list = (some: readonly Kind[], separator = " and "): string => some.map(titleOfKind).join(separator);
+  const notes: string[] = [];
+  if (first.length > 0)
+    notes.push(
+      `This is two releases, because ${list(retiring)} retires a field that is still set: first ${list(first)} through all stages, and then ${list(rest)}.`,
+    );
+  if (rest.length > 1)
+    notes.push(`The release moves tree by tree, and within each in this order: ${list(rest, ", ")}.`);
+  const declared = orders.filter(({ isDeclared, earlier }) => isDeclared && rest.includes(earlier));
+  for (const order of rest.flatMap((kind) => declared.filter(({ later }) => later === kind))) {
+    const [later, earlier] = [order.later, order.earlier].map(titleOfKind);
+    notes.push(
+      isCyclic(order)
+        ? `Warning: the dependency of ${later} on ${earlier} is ignored in a tree that also has the opposite one, because the orders form a cycle.`
+        : `${later} rolls out after ${earlier}, on which it depends.`,
+    );
+  }
+  return { ordered: [...first, ...others], notes };
 }

@@ -1,20 +1,20 @@
 /** Puts the view of a release together. A reader runs the scheduler on what is stored, so the trees stand as they do for the controller. */
 
-import { byCodeUnit } from "@slipway/objects";
 import { statusOf } from "../../definition/definition-status.ts";
-import { lastCompleted } from "../decide/assignment.ts";
-import { withdrawnAfterUndo } from "../decide/return.ts";
+import { forecastUndo } from "../decide/return.ts";
 import type { Scheduled } from "../decide/schedule.ts";
-import type { Tree } from "../decide/trees.ts";
+import { causesIn } from "../decide/trees.ts";
+import type { JudgedTree } from "../decide/verdict.ts";
+import { judgeTrees } from "../decide/verdict.ts";
 import type { Kind } from "../stored/kind.ts";
+import { kindPhaseOf, type RevisionState, revisionStateOf } from "../stored/report.ts";
 import { adviseOn, leadOf } from "./advice.ts";
 import { groupFailures } from "./failure-groups.ts";
-import { describeStages, offeredActions, type StageStatus } from "./gate-status.ts";
-import { titleOfKind } from "./gates.ts";
 import { historyRowsOf } from "./history-rows.ts";
-import { kindPhaseOf, type RevisionState, revisionStateOf } from "./kind-status.ts";
 import type { NamedKind, ReleaseView, TreeRow } from "./release-view.ts";
-import { causesIn, treeRowsOf } from "./tree-rows.ts";
+import { describeStages, type StageStatus } from "./stage-status.ts";
+import { treeRowsOf } from "./tree-rows.ts";
+import { titleOfKind } from "./words.ts";
 
 /**
  * @param names the definitions of the release, as `releaseOf` gives them
@@ -25,13 +25,14 @@ export function describeRelease(
   all: readonly Scheduled[],
   hasNamespaces: boolean,
 ): ReleaseView {
-  const { fleet } = (all[0] as Scheduled).release; // every kind is in a release
-  const linked = fleet.kinds.toReversed();
+  const { snapshot } = (all[0] as Scheduled).release; // every kind is in a release
+  const linked = snapshot.kinds.toReversed();
   const kinds = linked.filter(({ name }) => names.includes(name));
   const lead = leadOf(kinds);
-  const scheduled = all.find(({ release }) => release.members.includes(lead)) as Scheduled;
-  const trees = fleet.forest.trees.filter((tree) => tree.some(({ kind }) => kinds.includes(kind)));
-  const rows = treeRowsOf(kinds, trees, scheduled, hasNamespaces);
+  const scheduled = all.find(({ release }) => release.kinds.includes(lead)) as Scheduled;
+  const trees = snapshot.forest.trees.filter((tree) => tree.some(({ kind }) => kinds.includes(kind)));
+  const judged = judgeTrees(kinds, trees, scheduled);
+  const rows = treeRowsOf(judged, hasNamespaces);
   const phase = kindPhaseOf(lead.definition);
   return {
     kinds: kinds.map(named),
@@ -39,16 +40,16 @@ export function describeRelease(
     phase,
     gate: phase === "RollingOut" ? statusOf(lead.definition).rollout?.gate?.reason : undefined,
     ...adviseOn(lead, kinds, linked),
-    isPaused: kinds.some(({ record }) => record.paused !== undefined),
+    isPaused: kinds.some(({ state }) => state.paused !== undefined),
     revisions: kinds.flatMap(revisionsOf),
     stages: describeStages(lead.definition).map((stage) => (hasNamespaces ? inTrees(stage, rows) : stage)),
     trees: rows,
-    failures: failuresIn(trees, linked, rows),
+    failures: failuresIn(judged, linked),
     others: linked
       .filter((each) => !kinds.includes(each))
       .map((each) => ({ ...named(each), phase: kindPhaseOf(each.definition) }))
       .filter((each) => each.phase !== "Complete"),
-    undo: undoOf(kinds, trees),
+    undo: forecastUndo(kinds, trees),
     history: historyRowsOf(linked.map(({ definition }) => definition)),
   };
 }
@@ -73,41 +74,18 @@ function inTrees(stage: StageStatus, rows: readonly TreeRow[]): StageStatus {
   return { ...stage, instances: own.length, updated: own.filter(({ standing }) => standing === "updated").length };
 }
 
-/** Those of the trees that the release has harmed come first. */
-function failuresIn(
-  trees: readonly Tree[],
-  linked: readonly Kind[],
-  rows: readonly TreeRow[],
-): ReleaseView["failures"] {
-  const failed = new Set(rows.flatMap((each) => (each.standing === "failed" ? `${each.definition} ${each.key}` : [])));
-  const causes = trees.flatMap(causesIn);
+/** Groups the instances that are not ready. The groups with a tree that the release has harmed come first. */
+function failuresIn(judged: readonly JudgedTree[], linked: readonly Kind[]): ReleaseView["failures"] {
+  const failed = new Set(judged.filter(({ verdict }) => verdict === "failed").map(({ standing }) => standing.tree));
+  const causes = judged.flatMap(({ standing }) => causesIn(standing.tree));
   const groups = linked.flatMap((kind) => {
     const own = causes.filter((each) => each.kind === kind);
-    const harmed = new Set(
-      own.flatMap(({ instance, tree: [root] }) =>
-        failed.has(`${root.kind.name} ${root.instance.key}`) ? instance.key : [],
-      ),
-    );
-    const found = groupFailures(
-      titleOfKind(kind),
-      own.map(({ instance }) => instance),
-    );
-    return found.map((group) => ({
+    const harmed = new Set(own.flatMap(({ instance, tree }) => (failed.has(tree) ? instance.key : [])));
+    const instances = own.map(({ instance }) => instance);
+    return groupFailures(titleOfKind(kind), instances).map((group) => ({
       group: { ...group, ...named(kind) },
       rank: group.instances.some((key) => harmed.has(key)) ? 0 : group.isStalled ? 1 : 2,
     }));
   });
   return groups.sort((a, b) => a.rank - b.rank).map(({ group }) => group);
-}
-
-function undoOf(kinds: readonly Kind[], trees: readonly Tree[]): ReleaseView["undo"] {
-  const undone = kinds.filter(({ definition }) => offeredActions(definition).includes("undo"));
-  const left = new Map(undone.map((kind) => [kind, withdrawnAfterUndo(kind.definition, kind.instances)]));
-  const moved = trees.filter((tree) =>
-    tree.some(({ kind, instance }) => instance.isActive && left.get(kind)?.includes(instance.revision)),
-  );
-  return {
-    restored: undone.flatMap((kind) => lastCompleted(kind.definition, left.get(kind)) ?? []),
-    trees: [...new Set(moved.map(([root]) => root.instance.key))].sort(byCodeUnit),
-  };
 }

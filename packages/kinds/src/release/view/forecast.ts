@@ -1,19 +1,17 @@
 /** Who goes when: for a plan, and for the status of each instance. */
 
 import { byCodeUnit } from "@slipway/objects";
+import type { RolloutStatus } from "../../definition/definition-status.ts";
 import { isAffected } from "../decide/blame.ts";
 import type { Scheduled } from "../decide/schedule.ts";
 import { waitSecondsOf } from "../decide/settings.ts";
 import { comesLater, lacksProof } from "../decide/stages.ts";
 import type { Behind, Standing } from "../decide/standing.ts";
-import type { Member } from "../decide/trees.ts";
-import { waveSizes } from "../decide/wave-size.ts";
-import { inOrder } from "../decide/waves.ts";
-import type { KindWrite } from "../statuses.ts";
-import { describeWindow, titleOf } from "../stored/calendar.ts";
+import { forecastWaves, laggingIn } from "../decide/waves.ts";
 import { type Kind, needsProof } from "../stored/kind.ts";
-import { approvalsOf, approverOf, describeAction } from "./gates.ts";
-import { describePostponed, listKeys } from "./stops.ts";
+import { approvalsOf, approveTargetOf } from "./gates.ts";
+import { describePostponed } from "./stops.ts";
+import { describeAction, describeWindow, listKeys, stageTitleOf } from "./words.ts";
 
 export interface PlannedStage {
   readonly title: string;
@@ -21,30 +19,20 @@ export interface PlannedStage {
   /** What follows `slipway kinds approve` in the command that gives it. */
   readonly approveWith?: string | undefined;
   readonly waitSeconds: number;
-  /** Those that can move now, in their order. */
+  /** The instances that can move now, in their order. */
   readonly instances: readonly string[];
   readonly waves: number;
   readonly later: readonly { readonly instances: readonly string[]; readonly waitsFor: string }[];
 }
 
-/** Empty if neither stages, windows nor actions have a say. */
+/** The stages of a plan for one kind. The list is empty if neither stages, windows nor actions have a say. */
 export function planStages(kind: Kind, { release: { settings }, standings }: Scheduled): readonly PlannedStage[] {
   const behind = standings.filter((each) => each.is === "behind").filter((each) => laggingIn(each, kind).length > 0);
   const keysOf = (trees: readonly Behind[]): string[] =>
     trees.flatMap((each) => laggingIn(each, kind)).map(({ instance }) => instance.key);
   const inWaves = (trees: readonly Behind[]): Pick<PlannedStage, "instances" | "waves"> => {
-    const ordered = inOrder(trees);
-    const groups = [...new Set(ordered.map(({ health }) => health))].map((health) =>
-      keysOf(ordered.filter((each) => each.health === health)),
-    );
-    return {
-      instances: groups.flat(),
-      waves: waveSizes(
-        groups.map(({ length }) => length),
-        0,
-        settings.maxWave,
-      ).length,
-    };
+    const waves = forecastWaves(kind, trees, settings);
+    return { instances: waves.flat().map(({ instance }) => instance.key), waves: waves.length };
   };
   const stages = settings.stages.map((stage, index): PlannedStage => {
     const trees = behind.filter((each) => each.stage === index && !each.target.isUrgent);
@@ -55,15 +43,15 @@ export function planStages(kind: Kind, { release: { settings }, standings }: Sch
       .sort((a, b) => byCodeUnit(a.tree[0].instance.key, b.tree[0].instance.key))) {
       const gate = each.gates.find(({ is }) => is !== "approval");
       let waitsFor = gate?.is === "action" ? `a wave after ${describeAction(gate.action)}` : windowOf(each);
-      if (gate?.is === "verification") waitsFor = `a wave after ${describePostponed(gate.verifier)}`;
+      if (gate?.is === "verification") waitsFor = `a wave after ${describePostponed(gate.verification)}`;
       later.set(waitsFor, [...(later.get(waitsFor) ?? []), ...keysOf([each])]);
     }
     const waits = new Set(standings.flatMap((each) => (each.stage === index ? each.members.map(waitSecondsOf) : [])));
     return {
-      title: settings.hasStages ? titleOf(stage, index) : "all namespaces",
+      title: settings.hasStages ? stageTitleOf(stage, index) : "all namespaces",
       needsApproval,
-      ...(needsApproval && { approveWith: approverOf(kind, trees) }),
-      waitSeconds: settings.isHurried ? 0 : Math.max(0, ...waits),
+      ...(needsApproval && { approveWith: approveTargetOf(kind, trees) }),
+      waitSeconds: settings.isApprovedNow ? 0 : Math.max(0, ...waits),
       ...inWaves(trees.filter((each) => !comesLater(each))),
       later: Array.from(later, ([waitsFor, instances]) => ({ instances, waitsFor })),
     };
@@ -95,12 +83,12 @@ export function findUnprovable(kind: Kind, { release: { settings }, standings }:
     if (members.length === 0 || trees.some(canProve) || !standings.some((each) => each.stage > index && canProve(each)))
       return [];
     const fact = `its instances are paused, held, not ready or left unchanged: ${listKeys(members)}`;
-    return `Warning: ${titleOf(stage, index)} proves nothing, because ${fact}. A later stage is the first to try the revision.`;
+    return `Warning: ${stageTitleOf(stage, index)} proves nothing, because ${fact}. A later stage is the first to try the revision.`;
   });
 }
 
 /** By instance, a sentence about when its update is due. One that waits only for its wave, or whose release is halted, has none. */
-export function dueTimes({ kind, status, scheduled }: KindWrite): ReadonlyMap<string, string> {
+export function dueTimes(kind: Kind, status: RolloutStatus, scheduled: Scheduled): ReadonlyMap<string, string> {
   const due = new Map<string, string>();
   if (kind.isSaved || (status.stopped ?? status.waitsFor) !== undefined) return due;
   const isPaused = status.paused !== undefined || status.gate?.reason === "Paused";
@@ -124,12 +112,8 @@ export function describeGates(tree: Behind): readonly string[] {
     if (gate.is === "approval") return "after an approval";
     if (gate.is === "window") return `in ${windowOf(tree)}`;
     if (gate.is === "action") return `after ${describeAction(gate.action)}`;
-    return gate.is === "verification" ? `after ${describePostponed(gate.verifier)}` : [];
+    return gate.is === "verification" ? `after ${describePostponed(gate.verification)}` : [];
   });
-}
-
-function laggingIn({ target }: Behind, kind: Kind): readonly Member[] {
-  return target.lagging.filter((each) => each.kind === kind);
 }
 
 function windowOf({ tree: [{ kind, instance }] }: Behind): string {

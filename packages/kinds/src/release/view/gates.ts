@@ -8,14 +8,12 @@ import { isAffected } from "../decide/blame.ts";
 import type { Scheduled } from "../decide/schedule.ts";
 import type { AwaitedApproval } from "../decide/settings.ts";
 import type { Behind, Standing } from "../decide/standing.ts";
-import { isPassed, thoseThat } from "../decide/verification-rounds.ts";
-import { describeWindow, titleOf } from "../stored/calendar.ts";
-import type { RunningAction } from "../stored/instance.ts";
+import { isPassed, verificationsThatAre } from "../decide/verification-rounds.ts";
 import type { Kind } from "../stored/kind.ts";
 import { nameOf, nests } from "../stored/links.ts";
-import { commandTargetOf } from "../stored/rollout-status.ts";
 import type { Advice } from "./release-view.ts";
-import { describePostponed, listKeys, noProof } from "./stops.ts";
+import { describePostponed, noProof } from "./stops.ts";
+import { describeAction, describeWindow, listKeys, resumeCommand, stageTitleOf, titleOfKind } from "./words.ts";
 
 /** Tells whether the release of another kind goes on without a person or a window. */
 export type IsBusy = (kind: Kind) => boolean;
@@ -31,26 +29,32 @@ export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): Rollou
   switch (step.for) {
     case "definition": {
       const fact = `the release was built with a version of KindDefinition/${nameOf(step.missing)} that has not arrived`;
-      const message = `${fact}. Apply all definitions of one build, or go on with those that are there: ${resume(kind)}`;
+      const message = `${fact}. Apply all definitions of one build, or go on with those that are there: ${resumeCommand(kind)}`;
       return { reason: "Kind", message, kind: nameOf(step.missing), isBrief: false };
     }
     case "retiring": {
       const name = titleOfKind(step.kind);
       const message = `it goes out with the next revision of ${name}, once no instance sets the field which that removes. To see which do: slipway kinds status ${name}`;
-      const isBrief = release.fleet.kinds.some((each) => nests(each.definition, step.kind.definition) && isBusy(each));
+      const isBrief = release.snapshot.kinds.some(
+        (each) => nests(each.definition, step.kind.definition) && isBusy(each),
+      );
       return { reason: "Kind", message, kind: step.kind.name, isBrief };
     }
     case "pause":
-      return { reason: "Paused", message: `the rollout is paused. To go on: ${resume(step.by)}`, kind: step.by.name };
+      return {
+        reason: "Paused",
+        message: `the rollout is paused. To go on: ${resumeCommand(step.by)}`,
+        kind: step.by.name,
+      };
     case "gates":
-      return gateOfTrees(step.trees, release.kinds, scheduled, isBusy);
+      return gateOfTrees(step.trees, release.activeKinds, scheduled, isBusy);
     case "postponed": {
-      const verifiers = step.trials.flatMap((each) => thoseThat("postponed", each));
+      const verifications = step.rounds.flatMap((each) => verificationsThatAre("postponed", each));
       const [awaited, isBrief] = [
-        verifiers.map(describePostponed),
-        verifiers.some(({ postponed }) => postponed?.isBrief),
+        verifications.map(describePostponed),
+        verifications.some(({ postponed }) => postponed?.isBrief),
       ];
-      const advice = adviseHaste(release.kinds.at(-1) ?? kind, scheduled);
+      const advice = adviseApproveNow(release.activeKinds.at(-1) ?? kind, scheduled);
       return {
         reason: "Action",
         message: `the release waits for ${listSome(awaited, "; ", 1)}. The run is repeated. ${advice}`,
@@ -68,20 +72,23 @@ export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): Rollou
     }
     case "watch": {
       const until = formatTime(new Date(step.untilMs ?? 0));
-      const advice = adviseHaste(release.kinds.at(-1) ?? kind, scheduled);
+      const advice = adviseApproveNow(release.activeKinds.at(-1) ?? kind, scheduled);
       return { reason: "Wait", message: `${titleOfStage(scheduled)} is watched until ${until}. ${advice}`, until };
     }
     case "witness": {
       const owed = step.keys.length === 0 ? "" : ` Held, paused or not ready: ${listSome(step.keys, ", ", 3)}.`;
       const fact = `${titleOfStage(scheduled)} has no instance left to watch, so its time does not count.`;
-      return { reason: "Proof", message: `${fact}${owed} To pass the stage: ${resume(step.kind)}` };
+      return { reason: "Proof", message: `${fact}${owed} To pass the stage: ${resumeCommand(step.kind)}` };
     }
     case "proof": {
       const subject = step.kind === kind ? "" : `its release waits for ${titleOfKind(step.kind)}: `;
-      const fails = scheduled.standings.some(({ trial }) => !isPassed(trial));
+      const fails = scheduled.standings.some(({ round }) => !isPassed(round));
       const why = fails ? "Held, paused, not ready or not verified" : "Held, paused or not ready";
       const owed = `${step.areDeleted ? "Deleted too early" : why}: ${listSome(step.keys, ", ", 3)}`;
-      return { reason: "Proof", message: `${subject}${noProof}. ${owed}. To do without proof: ${resume(step.kind)}` };
+      return {
+        reason: "Proof",
+        message: `${subject}${noProof}. ${owed}. To do without proof: ${resumeCommand(step.kind)}`,
+      };
     }
     case "release":
       return gateBehind(step.kind, "", isBusy);
@@ -115,7 +122,7 @@ function gateOfTrees(
   const namespaces = [...new Set(waiting.map(({ tree }) => tree[0].instance.namespace))];
   switch (gate.is) {
     case "approval": {
-      const command = remedy("Approve", `${approverOf(lead, waiting)} --revision ${lead.latest}`);
+      const command = remedy("Approve", `${approveTargetOf(lead, waiting)} --revision ${lead.latest}`);
       const approvals = new Map(
         awaited.map(({ by, stage }) => [`${by.name} ${stage}`, { definition: by.name, kind: titleOfKind(by), stage }]),
       );
@@ -139,13 +146,13 @@ function gateOfTrees(
     case "verification":
       return {
         reason: "Action",
-        message: `${subject} ${describePostponed(gate.verifier)}. The run is repeated. ${adviseHaste(lead, scheduled)}`,
-        isBrief: gate.verifier.postponed?.isBrief,
+        message: `${subject} ${describePostponed(gate.verification)}. The run is repeated. ${adviseApproveNow(lead, scheduled)}`,
+        isBrief: gate.verification.postponed?.isBrief,
       };
     case "window": {
       const windows = namespaces.flatMap((each) => describeWindow(each, lead.calendar) ?? []);
       const untilMs = waiting.map(opensAtMs).find((each) => each > 0);
-      const message = `${subject} ${listSome(windows, "; ", 3)}. ${adviseHaste(lead, scheduled)}`;
+      const message = `${subject} ${listSome(windows, "; ", 3)}. ${adviseApproveNow(lead, scheduled)}`;
       return { reason: "Window", message, until: untilMs === undefined ? undefined : formatTime(new Date(untilMs)) };
     }
   }
@@ -169,19 +176,15 @@ export function approvalsOf(standings: readonly Standing[]): readonly AwaitedApp
 }
 
 /** How `slipway kinds approve` names the approvals that these trees lack. Without `--release`, it takes the kind that declares the stage. */
-export function approverOf(kind: Kind, waiting: readonly Standing[]): string {
+export function approveTargetOf(kind: Kind, waiting: readonly Standing[]): string {
   const [declaring = kind, ...others] = new Set(approvalsOf(waiting).map(({ by }) => by));
-  const isWhole = kind.record.release.revisions.length > 1 || others.length > 0;
+  const isWhole = kind.state.revisions.length > 1 || others.length > 0;
   return isWhole ? `${titleOfKind(kind)} --release` : titleOfKind(declaring);
 }
 
-function adviseHaste(kind: Kind, { standings }: Scheduled): string {
+function adviseApproveNow(kind: Kind, { standings }: Scheduled): string {
   const note = approvalsOf(standings).length > 0 ? ", which also counts as an approval" : "";
-  return `To go on at once${note}: ${remedy("ApproveNow", approverOf(kind, standings))}`;
-}
-
-export function describeAction({ name, kind, key }: RunningAction): string {
-  return `the end of the action ${name} of ${kind} ${key}`;
+  return `To go on at once${note}: ${remedy("ApproveNow", approveTargetOf(kind, standings))}`;
 }
 
 /** 0 for a window that cannot be read, so that it is named first. */
@@ -191,13 +194,10 @@ function opensAtMs({ tree: [{ kind, instance }] }: Behind): number {
 }
 
 function titleOfStage({ release, step: { stage = 0 } }: Scheduled): string {
-  return titleOf(release.settings.stages[stage] ?? {}, stage);
+  return stageTitleOf(release.settings.stages[stage] ?? {}, stage);
 }
 
-export function titleOfKind({ definition }: Kind): string {
-  return definition.spec.kind;
-}
-
-export function resume(kind: Kind): string {
-  return remedy("Resume", commandTargetOf(titleOfKind(kind), kind.record));
+/** Whether the wait may take days. The definition is then ready, so that no pipeline times out. */
+export function isAtRest({ reason, isBrief }: RolloutGate): boolean {
+  return reason !== "Wait" && reason !== "Settling" && isBrief !== true;
 }

@@ -1,86 +1,56 @@
-/** One kind at a glance: a line of `kinds status`, and the fields of its `-o json`. */
-
-import type { KubernetesObject } from "@slipway/objects";
-import { type RolloutGate, statusOf, withdrawnOf } from "../../definition/definition-status.ts";
-import type { KindDefinition } from "../../definition/kind-definition.ts";
-import { lastCompleted } from "../decide/assignment.ts";
-import { isBroken } from "../decide/revision-change.ts";
-import { maxWaveOf, waveSizes } from "../decide/wave-size.ts";
+import { type RolloutGate, statusOf } from "../../definition/definition-status.ts";
+import type { Scheduled } from "../decide/schedule.ts";
+import { forecastWaves } from "../decide/waves.ts";
 import type { RolloutInstance } from "../stored/instance.ts";
-import { stateOf } from "../stored/report.ts";
-import { isHeldOrSkipped, isLagging, type KindRollout, rolloutOf } from "../stored/rollout-status.ts";
+import type { Kind } from "../stored/kind.ts";
+import type { KindPhase, RevisionState } from "../stored/report.ts";
+import { kindPhaseOf, revisionStateOf, stateOf } from "../stored/report.ts";
 import { type FailureGroup, groupFailures } from "./failure-groups.ts";
-import { describeStages, type StageStatus } from "./gate-status.ts";
-
-export const kindPhases = ["Pending", "RollingOut", "Complete", "Stopped", "Withdrawn", "Refused", "Deleting"] as const;
-
-/** `Pending`: the controller has not accepted the latest change yet. `Refused`: it will not. */
-export type KindPhase = (typeof kindPhases)[number];
-
-export function kindPhaseOf(definition: KubernetesObject): KindPhase {
-  const { state, reason } = stateOf(definition);
-  if (state === "unseen") return "Pending";
-  if (state === "ready") return statusOf(definition).rollout?.gate === undefined ? "Complete" : "RollingOut";
-  if (reason === "RolloutStopped" || reason === "RevisionRejected") return "Stopped";
-  if (reason === "RollingOut" || reason === "Withdrawn" || reason === "Deleting") return reason;
-  return state === "stalled" ? "Refused" : "Pending";
-}
-
-/** `stable` is what new instances get. `abandoned` was replaced before its rollout was complete. */
-export type RevisionState = "rolling out" | "stopped" | "withdrawn" | "stable" | "superseded" | "abandoned";
-
-export function revisionStateOf(name: string, definition: KubernetesObject): RevisionState {
-  const { revision, completedRevisions = [], rollout } = statusOf(definition);
-  if (withdrawnOf(definition).includes(name)) return "withdrawn";
-  if (name === revision && rollout?.revision === name && rollout.stopped !== undefined) return "stopped";
-  if (name === lastCompleted(definition)) return "stable";
-  if (name === revision) return "rolling out";
-  return completedRevisions.includes(name) ? "superseded" : "abandoned";
-}
+import { describeStages, type StageStatus } from "./stage-status.ts";
 
 export interface KindStatus {
-  /** Of the definition. */
+  /** The name of the definition. */
   readonly name: string;
   readonly kind: string;
   readonly phase: KindPhase;
-  /** Of the definition's Ready condition. */
+  /** The reason and the message of the definition's Ready condition. */
   readonly reason: string;
   readonly message: string;
   /** The latest accepted revision; `""` if there is none. */
   readonly revision: string;
   readonly instances: Readonly<Record<"total" | "ready" | "updated" | "stalled", number>>;
-  /** Present while a rollout that has begun to move instances is not complete. */
+  /** The present wave, while a rollout that has begun to move instances is not complete. */
   readonly wave?: { readonly number: number; readonly of: number; readonly instances: readonly string[] } | undefined;
-  /** Present while a rollout with stages is under way. */
+  /** The stages, while a rollout with stages is under way. */
   readonly stages?: readonly StageStatus[] | undefined;
   readonly gate?: RolloutGate | undefined;
   /** The revisions of other kinds that went out with the latest. */
   readonly releasedWith?: readonly string[] | undefined;
-  /** Present from `slipway kinds pause` until `resume`. */
+  /** `true` from `slipway kinds pause` until `resume`. */
   readonly isPaused?: boolean | undefined;
   /** The instances that stay on another revision than the latest, because they are held, skipped, paused or being deleted. */
   readonly leftOut: readonly string[];
-  /** The newest last. */
+  /** The revisions that are stored or in use, the newest last. */
   readonly revisions: readonly (StoredRevision & { readonly state: RevisionState; readonly instances: number })[];
   readonly failures: readonly FailureGroup[];
 }
 
 interface StoredRevision {
   readonly name: string;
-  /** Absent if the revision is known only by its name. */
+  /** When the revision was stored. It is absent if the revision is known only by its name. */
   readonly created?: string | undefined;
 }
 
-/** @param stored the newest last */
-export function kindStatusOf(
-  definition: KindDefinition,
-  instances: readonly RolloutInstance[],
-  stored: readonly StoredRevision[] = [],
-): KindStatus {
+/** The status of one kind of a release. `stored` has its revisions, the newest last. */
+export function kindStatusOf(kind: Kind, scheduled: Scheduled, stored: readonly StoredRevision[] = []): KindStatus {
+  const { definition, instances } = kind;
   const { revision = "", completedRevisions = [], rollout } = statusOf(definition);
   const stages = describeStages(definition);
   const { reason, message } = stateOf(definition);
-  const { wave, leftOut } = progressOf(rolloutOf(definition, instances));
+  const wave = presentWaveOf(kind, scheduled);
+  const leftOut = scheduled.release.snapshot.forest
+    .membersOf(kind)
+    .flatMap(({ instance, leftOut }) => (leftOut !== undefined && instance.revision !== revision ? instance.key : []));
   const phase = kindPhaseOf(definition);
   const count = (matches: (each: RolloutInstance) => boolean): number => instances.filter(matches).length;
   const known = [...stored.map(({ name }) => name), ...completedRevisions, ...instances.map((each) => each.revision)];
@@ -112,29 +82,13 @@ export function kindStatusOf(
   };
 }
 
-/** The waves are counted as if the kind were alone. */
-function progressOf(
-  rollout: KindRollout,
-): Pick<KindStatus, "leftOut"> & { readonly wave: NonNullable<KindStatus["wave"]> } {
-  const { revision, waves = 0, wave = [] } = rollout.status;
-  const keys = new Set(wave);
-  const isMoving = (each: RolloutInstance): boolean =>
-    keys.has(each.key) && (each.isActive || each.revision === revision);
-  const behind = rollout.instances.filter((each) => !isMoving(each) && each.revision !== revision);
-  const lagging = behind.filter((each) => isLagging(each, rollout));
-  const broken = lagging.filter((each) => isBroken(each, rollout)).length;
-  const ready = lagging.filter(({ isReady }) => isReady).length;
-  const upcoming = waveSizes(
-    [broken, ready, lagging.length - broken - ready],
-    wave.length,
-    maxWaveOf(rollout.settings),
-  );
-  return {
-    wave: {
-      number: waves,
-      of: waves + upcoming.length,
-      instances: rollout.instances.filter(isMoving).map(({ key }) => key),
-    },
-    leftOut: behind.filter((each) => !each.isActive || isHeldOrSkipped(each, rollout)).map(({ key }) => key),
-  };
+function presentWaveOf(kind: Kind, { release, standings }: Scheduled): NonNullable<KindStatus["wave"]> {
+  const number = kind.state.waves ?? 0;
+  const instances = [...release.wave].flatMap((each) => (each.kind === kind ? each.instance.key : []));
+  const inThisTurn = standings
+    .flatMap((each) => (each.is === "moving" ? each.lagging : []))
+    .filter((each) => each.kind === kind);
+  const behind = standings.filter((each) => each.is === "behind");
+  const later = forecastWaves(kind, behind, release.settings, inThisTurn.length || instances.length);
+  return { number, of: number + Number(inThisTurn.length > 0) + later.length, instances };
 }

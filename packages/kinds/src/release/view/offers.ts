@@ -2,8 +2,10 @@
 
 import { isLatestWithdrawn, statusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
+import { canUndo } from "../decide/return.ts";
 import { nameOf } from "../stored/links.ts";
-import { offeredActions, type RolloutAction } from "./gate-status.ts";
+import { stateOf } from "../stored/report.ts";
+import { resumableRollout } from "../stored/resume.ts";
 
 export interface Offer {
   readonly action: RolloutAction;
@@ -14,9 +16,9 @@ export interface Offer {
   readonly seen: Readonly<Record<"revision" | "stage" | "reason", string>>;
 }
 
-/** The lead may be withdrawn already, or have no earlier revision, while the `members` of its release can still go back. */
-export function offersFor(lead: KindDefinition, members: readonly KindDefinition[]): readonly Offer[] {
-  const undo = [lead, ...members].flatMap(offersOf).find(({ action }) => action === "undo");
+/** The lead may be withdrawn already, or have no earlier revision, while the `kinds` of its release can still go back. */
+export function offersFor(lead: KindDefinition, kinds: readonly KindDefinition[]): readonly Offer[] {
+  const undo = [lead, ...kinds].flatMap(offersOf).find(({ action }) => action === "undo");
   return [...offersOf(lead).filter(({ action }) => action !== "undo"), ...(undo ? [undo] : [])];
 }
 
@@ -28,4 +30,23 @@ function offersOf(definition: KindDefinition): readonly Offer[] {
     isWithdrawn: isLatestWithdrawn(definition),
     seen: { revision, stage: String(rollout?.gate?.stage ?? ""), reason: rollout?.stopped?.reason ?? "" },
   }));
+}
+
+export type RolloutAction = "approve" | "pause" | "resume" | "undo";
+
+export function offeredActions(definition: KindDefinition): readonly RolloutAction[] {
+  const { rollout } = statusOf(definition);
+  const { state, reason } = stateOf(definition);
+  const isUnderWay = reason === "RollingOut" || (state === "ready" && rollout?.gate !== undefined);
+  const needsPerson =
+    state === "stalled" ||
+    (rollout?.paused ?? rollout?.release?.missing) !== undefined ||
+    rollout?.gate?.reason === "Proof";
+  const offered: Record<RolloutAction, boolean> = {
+    approve: state === "ready" && rollout?.gate?.reason === "Approval",
+    pause: isUnderWay && rollout?.paused === undefined,
+    resume: needsPerson && (resumableRollout(definition, []) ?? rollout?.waitsFor) !== undefined,
+    undo: canUndo(definition),
+  };
+  return (["approve", "pause", "resume", "undo"] as const).filter((action) => offered[action]);
 }

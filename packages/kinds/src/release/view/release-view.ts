@@ -1,14 +1,15 @@
 /** One release, for whoever is on call. `kinds status` and the dashboard show it, and it is the same for each of its kinds. */
 
 import type { RolloutGate } from "../../definition/definition-status.ts";
+import type { JudgedTree } from "../decide/verdict.ts";
+import type { KindPhase, RevisionState } from "../stored/report.ts";
 import type { FailureGroup } from "./failure-groups.ts";
-import type { StageStatus } from "./gate-status.ts";
 import type { HistoryRow } from "./history-rows.ts";
-import type { KindPhase, RevisionState } from "./kind-status.ts";
 import type { Offer } from "./offers.ts";
+import type { StageStatus } from "./stage-status.ts";
 
 export interface ReleaseView {
-  /** The outermost first. */
+  /** The kinds of the release, the outermost first. */
   readonly kinds: readonly NamedKind[];
   /** The kind that has most to say, such as the one that has stopped. The phase is that of this kind. */
   readonly lead: NamedKind;
@@ -16,14 +17,14 @@ export interface ReleaseView {
   readonly gate?: RolloutGate["reason"] | undefined;
   /** What the release is doing, or why it has stopped. It has no advice. */
   readonly message: string;
-  /** Absent if nobody has to act. */
+  /** What a person should do next. It is absent if nobody has to act. */
   readonly next?: Advice | undefined;
   readonly isPaused: boolean;
-  /** Those that are the latest of their kinds, are stable, or are in use. */
+  /** The revisions that are the latest of their kinds, are stable, or are in use. */
   readonly revisions: readonly { readonly name: string; readonly state: RevisionState; readonly instances: number }[];
-  /** They count trees. Empty unless a release with stages is under way. */
+  /** The stages, with their numbers of trees. The list is empty unless a release with stages is under way. */
   readonly stages: readonly StageStatus[];
-  /** In the order of {@link treeStandings}. */
+  /** One row for each tree, the most urgent first. */
   readonly trees: readonly TreeRow[];
   /** The instances of those trees that are not ready for a cause of their own, and not because of what they nest. */
   readonly failures: readonly (FailureGroup & NamedKind)[];
@@ -31,7 +32,7 @@ export interface ReleaseView {
   readonly others: readonly (NamedKind & { readonly phase: KindPhase })[];
   /** The revisions to which an undo would return, and the trees that it would move. */
   readonly undo: { readonly restored: readonly string[]; readonly trees: readonly string[] };
-  /** Of all linked kinds, because their releases reach the same trees. */
+  /** The history of all linked kinds, because their releases reach the same trees. */
   readonly history: readonly HistoryRow[];
 }
 
@@ -53,30 +54,14 @@ export interface Advice {
   readonly command?: string | undefined;
 }
 
-/**
- * - `failed`: the release, or an abandoned one before it, has done harm.
- * - `down`: the tree is not ready for another cause.
- * - `returning` and `stable`: after an undo, the tree has yet to get the earlier code and become ready, or it has.
- */
-export const treeStandings = [
-  "failed",
-  "down",
-  "returning",
-  "moving",
-  "behind",
-  "left out",
-  "updated",
-  "stable",
-] as const;
-
-/** The kind is that of the root. */
+/** One tree, with the kind of its root. */
 export interface TreeRow extends NamedKind {
   /** `namespace/name` of the root. */
   readonly key: string;
-  /** From 1. Absent if the release has no stages, or the reader may not list Namespaces. */
+  /** The tree's stage, from 1. It is absent if the release has no stages, or the reader may not list Namespaces. */
   readonly stage?: number | undefined;
-  readonly standing: (typeof treeStandings)[number];
-  /** Absent if the tree has no verification, or is `stable`. */
+  readonly standing: JudgedTree["verdict"];
+  /** How the tree's verifications stand. It is absent if the tree has none, or is `stable`. */
   readonly verification?:
     | "passed"
     | "failed"
@@ -86,6 +71,6 @@ export interface TreeRow extends NamedKind {
     | "due"
     | "not run"
     | undefined;
-  /** Why it stands so, or `""`. */
+  /** Why the tree stands so, or `""`. */
   readonly message: string;
 }

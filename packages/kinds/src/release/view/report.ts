@@ -1,31 +1,30 @@
 /** What a definition says about the step of its release: its conditions, and the fields that commands and health checks read. */
 
 import { remedy } from "@slipway/objects/facts";
-import { type RevisionRecord, type RolloutReport, statusOf } from "../../definition/definition-status.ts";
+import { type RolloutReport, statusOf } from "../../definition/definition-status.ts";
 import { listSome } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import { findUndone, type Halt } from "../decide/halts.ts";
 import { isDone } from "../decide/next-state.ts";
 import type { Scheduled } from "../decide/schedule.ts";
 import { lags } from "../decide/trees.ts";
-import { titleOf } from "../stored/calendar.ts";
 import type { Kind } from "../stored/kind.ts";
-import { commandTargetOf, withdrawnMessage } from "../stored/rollout-status.ts";
-import { isAtRest } from "./gate-status.ts";
-import { approvalsOf, gateOf, resume, splitAdvice, titleOfKind } from "./gates.ts";
-import { describeHalted, describeOutage, describeStop, hiddenCauseOf, listKeys } from "./stops.ts";
+import type { ReleaseState } from "../stored/release-state.ts";
+import { approvalsOf, gateOf, isAtRest, splitAdvice } from "./gates.ts";
+import { describeHalted, describeOutage, describeStop, hiddenCauseOf } from "./stops.ts";
+import { commandTargetOfKind, listKeys, resumeCommand, stageTitleOf, titleOfKind, withdrawnMessage } from "./words.ts";
 
 type Report = RolloutReport & { readonly outcome: ReconcileOutcome };
 
-/** @param record as it is after the step */
-export function reportOf(kind: Kind, record: RevisionRecord, scheduled: Scheduled, all: readonly Scheduled[]): Report {
+/** What a kind reports after a step. `state` is what that step has left. */
+export function reportOf(kind: Kind, state: ReleaseState, scheduled: Scheduled, all: readonly Scheduled[]): Report {
   if (kind.isWithdrawn)
-    return { outcome: stalled("Withdrawn", withdrawnMessage(commandTargetOf(titleOfKind(kind), record), kind.latest)) };
+    return { outcome: stalled("Withdrawn", withdrawnMessage(commandTargetOfKind(kind), kind.latest)) };
   const updated = kind.instances.filter(({ revision }) => revision === kind.latest).length;
   const progress = `${updated} of ${kind.instances.length} instances run revision ${kind.latest}`;
   if (isDone(kind, scheduled)) return { outcome: { state: "ready", reason: "Ready", message: progress } };
 
-  const { turn } = record.release;
+  const { turn } = state;
   const [undone] = findUndone(kind, scheduled.release);
   const report = {
     stages: countStages(kind, scheduled),
@@ -43,8 +42,8 @@ export function reportOf(kind: Kind, record: RevisionRecord, scheduled: Schedule
   if (fix !== undefined)
     return rolling(`waiting to see whether revision ${fix.latest} mends what has stopped the rollout`);
   const isGathering = scheduled.release.arrival?.for === "gathering"; // the new revision will end the stop
-  if (record.stopped && !isGathering)
-    return { ...report, outcome: describeOwnStop(kind, record, record.stopped, progress) };
+  if (state.stopped && !isGathering)
+    return { ...report, outcome: describeOwnStop(kind, state, state.stopped, progress) };
   if (halt !== undefined) return { ...report, waitsFor: halt.by.name, outcome: describeHalt(kind, halt, scheduled) };
 
   const gate = gateOf(kind, scheduled, (other) =>
@@ -53,12 +52,12 @@ export function reportOf(kind: Kind, record: RevisionRecord, scheduled: Schedule
       all.filter((each) => each !== scheduled),
     ),
   );
-  if (gate === undefined) return rolling(describeWork(kind, record, scheduled));
+  if (gate === undefined) return rolling(describeWork(kind, state, scheduled));
   const { fact } = splitAdvice(gate.message);
   const { outcome } = rolling(fact, gate.message.slice(fact.length));
   return {
     ...report,
-    gate: { ...gate, stage: scheduled.step.stage === undefined ? undefined : record.stage },
+    gate: { ...gate, stage: scheduled.step.stage === undefined ? undefined : state.stage },
     outcome: isAtRest(gate) ? { state: "ready", reason: "Ready", message: outcome.message } : outcome,
   };
 }
@@ -70,7 +69,7 @@ function haltOf({ step }: Scheduled): Omit<Halt, "for"> | undefined {
 
 /** The kind of another release whose revision is on its way to a tree that `stopped` has broken. */
 function findFix(stopped: Kind, all: readonly Scheduled[]): Kind | undefined {
-  const own = all.find(({ release }) => release.members.includes(stopped))?.release.members ?? [];
+  const own = all.find(({ release }) => release.kinds.includes(stopped))?.release.kinds ?? [];
   const isTrying = ({ release, standings, step }: Scheduled): boolean =>
     standings.some(
       (each) => each.is === "behind" && each.target.isUrgent && own.some((kind) => kind === each.brokenBy),
@@ -78,20 +77,22 @@ function findFix(stopped: Kind, all: readonly Scheduled[]): Kind | undefined {
     (release.turn?.isUrgent === true &&
       (standings.some(({ is }) => is === "moving") ||
         (step.do === "wait" && ["minReady", "verification"].includes(step.for))) &&
-      release.kinds.some(({ record }) =>
-        record.release.mends?.some((mend) => own.some(({ name }) => name === mend.kind)),
+      release.activeKinds.some(({ state }) =>
+        state.triedAsFix?.some((fix) => own.some(({ name }) => name === fix.kind)),
       ));
   return all
     .find(
       (each) =>
-        each.release.arrival === undefined && isTrying(each) && each.release.kinds.some((kind) => isBusy(kind, all)),
+        each.release.arrival === undefined &&
+        isTrying(each) &&
+        each.release.activeKinds.some((kind) => isBusy(kind, all)),
     )
-    ?.release.kinds.at(-1);
+    ?.release.activeKinds.at(-1);
 }
 
 /** Whether the release of a kind goes on without a person or a window. One that has just ended counts, because others follow it at once. */
 function isBusy(kind: Kind, all: readonly Scheduled[]): boolean {
-  const own = all.find(({ release }) => release.kinds.includes(kind));
+  const own = all.find(({ release }) => release.activeKinds.includes(kind));
   if (own === undefined || haltOf(own) !== undefined) return false;
   if (own.step.do === "complete" && kind.stable !== kind.latest) return true;
   const gate = gateOf(kind, own, (other) =>
@@ -105,25 +106,25 @@ function isBusy(kind: Kind, all: readonly Scheduled[]): boolean {
 
 function describeOwnStop(
   kind: Kind,
-  record: RevisionRecord,
-  stop: NonNullable<RevisionRecord["stopped"]>,
+  state: ReleaseState,
+  stop: NonNullable<ReleaseState["stopped"]>,
   progress: string,
 ): ReconcileOutcome {
-  const [target, down] = [commandTargetOf(titleOfKind(kind), record), record.down ?? []];
+  const [target, down] = [commandTargetOfKind(kind), state.down ?? []];
   const skip = down.length > 0 && down.length <= 3 ? [remedy("SkipInstances", target, down.join(" --skip "))] : [];
   // A consent or a repair outside the code starts no new check.
   const commands =
     stop.reason === "RevisionRejected"
-      ? `${remedy("Undo", target)}. To have this revision checked again, run: ${resume(kind)}`
-      : [remedy("Undo", target), resume(kind), ...skip].join(", or: ");
+      ? `${remedy("Undo", target)}. To have this revision checked again, run: ${resumeCommand(kind)}`
+      : [remedy("Undo", target), resumeCommand(kind), ...skip].join(", or: ");
   return stalled(stop.reason, `${stop.message} (${progress}). Apply corrected code, or run: ${commands}`);
 }
 
 function describeHalt(kind: Kind, { by, state }: Omit<Halt, "for">, { step, release }: Scheduled): ReconcileOutcome {
-  const cause = step.do === "stop" ? describeStop(step, release) : by.record.stopped?.message;
+  const cause = step.do === "stop" ? describeStop(step, release) : by.state.stopped?.message;
   const advice =
     state === "withdrawn"
-      ? `To go on without it: ${resume(kind)}. To give up: ${remedy("Undo", commandTargetOf(titleOfKind(kind), kind.record))}`
+      ? `To go on without it: ${resumeCommand(kind)}. To give up: ${remedy("Undo", commandTargetOfKind(kind))}`
       : `To see why: slipway kinds status ${titleOfKind(by)}`;
   return stalled(
     "RolloutStopped",
@@ -132,7 +133,7 @@ function describeHalt(kind: Kind, { by, state }: Omit<Halt, "for">, { step, rele
 }
 
 /** What a release is doing while it is at no gate. */
-function describeWork(kind: Kind, record: RevisionRecord, { step, release }: Scheduled): string {
+function describeWork(kind: Kind, state: ReleaseState, { step, release }: Scheduled): string {
   const at = (lead: Kind = kind): string => (lead === kind ? "" : `its release is at ${titleOfKind(lead)}: `);
   const wait = step.do === "wait" ? step : undefined;
   if (step.do === "check") return "checking the others";
@@ -140,26 +141,26 @@ function describeWork(kind: Kind, record: RevisionRecord, { step, release }: Sch
   if (wait?.for === "firstLook") return "looking at the instances that have moved";
   if (wait?.for === "return") return "waiting for the skipped instances to return";
   if (wait?.for === "verification") {
-    const names = new Set(wait.trials.flatMap(({ verifiers }) => verifiers.map(({ name }) => name)));
+    const names = new Set(wait.rounds.flatMap(({ verifications }) => verifications.map(({ name }) => name)));
     const when =
       wait.dueMs !== undefined
         ? "before the move"
         : step.stage === undefined
           ? "after the move"
           : "at the end of the stage";
-    return `verifying ${listKeys(wait.trials.map(({ tree }) => tree[0]))} ${when}: ${listSome([...names], ", ", 3)}`;
+    return `verifying ${listKeys(wait.rounds.map(({ tree }) => tree[0]))} ${when}: ${listSome([...names], ", ", 3)}`;
   }
   if (wait?.for === "outage")
     return at(wait.trees[0]?.member.kind) + describeOutage(wait.trees, "moved earlier and must recover first");
 
-  const moved = release.kinds.filter(({ name }) => record.release.turn?.moved.includes(name));
+  const moved = release.activeKinds.filter(({ name }) => state.turn?.moved.includes(name));
   const lead = moved.includes(kind) ? kind : (moved[0] ?? kind);
   const added = step.do === "move" ? step.members : [];
   const wave = [...(step.do === "move" && step.begins ? [] : release.wave), ...added].filter(
     (each) => each.kind === lead,
   );
-  const number = (lead.record.waves ?? 0) + Number(added.length > 0);
-  const stage = record.stage === undefined ? "" : `stage ${record.stage}, `;
+  const number = (lead.state.waves ?? 0) + Number(added.length > 0);
+  const stage = state.stage === undefined ? "" : `stage ${state.stage}, `;
   const detail =
     wait?.for === "minReady"
       ? ` to stay ready for ${wait.seconds} s`
@@ -174,12 +175,12 @@ function countStages(kind: Kind, { release, standings, step }: Scheduled): Rollo
   const stored = statusOf(kind.definition).rollout;
   if (!release.settings.hasStages) return undefined;
   if (step.stage === undefined)
-    return stored?.revision === kind.latest && kind.record.passed ? stored.stages : undefined;
+    return stored?.revision === kind.latest && kind.state.passed ? stored.stages : undefined;
   return release.settings.stages.map((stage, index) => {
     const trees = standings.filter((each) => each.stage === index);
     const members = trees.flatMap((each) => each.members).filter((each) => each.kind === kind);
     const updated = members.filter(({ instance }) => instance.revision === kind.latest).length;
     const instances = updated + members.filter(lags).length;
-    return { instances, updated, title: titleOf(stage, index), needsApproval: approvalsOf(trees).length > 0 };
+    return { instances, updated, title: stageTitleOf(stage, index), needsApproval: approvalsOf(trees).length > 0 };
   });
 }

@@ -1,16 +1,16 @@
 /** The words for trees that hold up or stop a release. */
 
-import { byCodeUnit } from "@slipway/objects";
 import { shortenAroundRemedies } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import type { Release } from "../decide/release.ts";
 import type { Failed, Moving } from "../decide/standing.ts";
-import { answering } from "../decide/step.ts";
+import { memberNamedByStop } from "../decide/step.ts";
 import type { Stop } from "../decide/step-types.ts";
 import type { Member } from "../decide/trees.ts";
-import type { Verifier } from "../decide/verification-results.ts";
+import type { MemberVerification } from "../decide/verification-results.ts";
 import type { Kind } from "../stored/kind.ts";
 import { podCauseIn } from "./pod-cause.ts";
+import { listKeys } from "./words.ts";
 
 export const noProof = "no instance has proved the revision, so it does not become stable";
 
@@ -18,7 +18,7 @@ export function describeStop(stop: Stop, { settings }: Release): string {
   switch (stop.why) {
     case "stalled": {
       const first = stop.trees[0] as Moving; // the one that has stalled
-      const member = answering(first);
+      const member = memberNamedByStop(first);
       const [subject, { stall, trouble }] = [
         subjectOf(first.stalled ?? member, member),
         (first.stalled ?? member).instance,
@@ -27,12 +27,12 @@ export function describeStop(stop: Stop, { settings }: Release): string {
       return `${member.instance.key}: ${pod ? `${pod.reason}: ${subject}${trouble?.message}` : `${subject}${stall}`}`;
     }
     case "late":
-      return `${listKeys(stop.trees.map(answering))}: not ready after ${stop.seconds} seconds${hiddenCauseOf(stop.trees)}`;
+      return `${listKeys(stop.trees.map(memberNamedByStop))}: not ready after ${stop.seconds} seconds${hiddenCauseOf(stop.trees)}`;
     case "outage":
       return describeOutage(stop.trees, `moved earlier and did not recover within ${settings.deadlineSeconds} seconds`);
     case "verification": {
-      const { member, verifier } = stop;
-      return `${member.instance.key}: ${subjectOf(verifier.member, member)}${describeFailure(verifier)}`;
+      const { member, verification } = stop;
+      return `${member.instance.key}: ${subjectOf(verification.member, member)}${describeFailure(verification)}`;
     }
     case "lost":
       return `${noProof}. Deleted, paused or held too early: ${listSome(stop.keys, ", ", 3)}`;
@@ -46,14 +46,14 @@ export function describeHalted(kind: Kind, by: Kind, state: string, cause?: stri
   return cause === undefined ? `revision ${fact}` : `${cause.replace(/\.$/, "")}. Revision ${fact}`;
 }
 
-function describeFailure({ name, before, after }: Verifier): string {
+function describeFailure({ name, before, after }: MemberVerification): string {
   let fact = "passed before the move, and fails now";
   if (before === undefined) fact = "fails";
   else if (before.failure !== undefined) fact = "fails, as it did before the move, and has passed in no instance";
   return `${name} ${fact}: ${after?.failure?.replace(/\.$/, "")}`;
 }
 
-export function describePostponed({ name, member, postponed }: Verifier): string {
+export function describePostponed({ name, member, postponed }: MemberVerification): string {
   const why = postponed?.why.replace(/\.$/, "") ?? "an action is running in its tree";
   return `a result of ${name} of ${member.kind.definition.spec.kind} ${member.instance.key}: ${why}`;
 }
@@ -63,7 +63,7 @@ export function describeOutage(trees: readonly Failed[], fact: string): string {
   const keys = trees.map(({ member }) => member.instance.key);
   const [first] = trees;
   const said = `${listSome(keys, ", ", 3)} ${fact}`;
-  const trouble = first?.verifier ? describeFailure(first.verifier) : first?.cause.instance.trouble?.message;
+  const trouble = first?.verification ? describeFailure(first.verification) : first?.cause.instance.trouble?.message;
   if (first === undefined || trouble === undefined) return said;
   const cause = subjectOf(first.cause, first.member) + trouble;
   return `${said}: ${keys.length > 1 ? `${keys[0]}: ` : ""}${shortenAroundRemedies(cause, 2_000).toWellFormed()}`;
@@ -76,7 +76,7 @@ export function hiddenCauseOf(trees: readonly Moving[]): string {
       (each) =>
         each.instance.trouble && (!tree.wave.includes(each) || each.instance.trouble.reason === "ConditionFailing"),
     );
-    if (cause !== undefined) return `: ${subjectOf(cause, answering(tree))}${cause.instance.trouble?.message}`;
+    if (cause !== undefined) return `: ${subjectOf(cause, memberNamedByStop(tree))}${cause.instance.trouble?.message}`;
   }
   return "";
 }
@@ -85,8 +85,4 @@ function subjectOf(cause: Member, member: Member): string {
   if (cause === member) return "";
   const relation = member.ancestors.includes(cause) ? "nests it" : "is in its tree";
   return `${cause.kind.definition.spec.kind} ${cause.instance.key}, which ${relation}: `;
-}
-
-export function listKeys(members: readonly Member[]): string {
-  return listSome(members.map(({ instance }) => instance.key).sort(byCodeUnit), ", ", 3);
 }

@@ -1,17 +1,15 @@
 /** One row for each tree of a release. */
 
 import { byCodeUnit } from "@slipway/objects";
-import { findBreaker, isRecovering } from "../decide/blame.ts";
-import type { Scheduled } from "../decide/schedule.ts";
-import { settingsOf } from "../decide/settings.ts";
-import { type Standing, standingOf } from "../decide/standing.ts";
-import { isDown, type Member, type Tree } from "../decide/trees.ts";
-import { isPass, resultOf, verifiersOf } from "../decide/verification-results.ts";
-import { thoseThat } from "../decide/verification-rounds.ts";
-import { isStopped, type Kind } from "../stored/kind.ts";
+import type { Standing } from "../decide/standing.ts";
+import type { JudgedTree } from "../decide/verdict.ts";
+import { treeVerdicts } from "../decide/verdict.ts";
+import { isPass, resultAfterMove, verificationsIn } from "../decide/verification-results.ts";
+import { verificationsThatAre } from "../decide/verification-rounds.ts";
 import { describeGates } from "./forecast.ts";
 import { podCauseIn } from "./pod-cause.ts";
-import { type TreeRow, treeStandings } from "./release-view.ts";
+import type { TreeRow } from "./release-view.ts";
+import { titleOfKind } from "./words.ts";
 
 const leftOutWords = {
   paused: "it is paused",
@@ -21,84 +19,31 @@ const leftOutWords = {
   noParent: "it was restored, and waits for its parent",
 } as const;
 
-/**
- * @param kinds those of one release
- * @param trees those with an instance of them
- * @param hasNamespaces whether the scheduler could read the Namespaces, without which it knows no stage and no window
- */
-export function treeRowsOf(
-  kinds: readonly Kind[],
-  trees: readonly Tree[],
-  { release, standings }: Scheduled,
-  hasNamespaces: boolean,
-): readonly TreeRow[] {
-  const judged = new Map(standings.map((each) => [each.tree, each]));
-  // The scheduler judges no tree for a kind that is at rest.
-  const atRest = { ...release, kinds, settings: settingsOf(kinds, trees, release.fleet.kinds) };
-  const rows = trees.map((tree): TreeRow => {
-    const standing = judged.get(tree) ?? standingOf(tree, atRest);
-    const [{ kind, instance }] = tree;
-    const { hasStages } = (judged.has(tree) ? release : atRest).settings;
-    const [word, verification] = [wordFor(standing, kinds), verificationOf(standing)];
+/** The rows, the most urgent first. Without `hasNamespaces`, the scheduler knows no stage and no window. */
+export function treeRowsOf(trees: readonly JudgedTree[], hasNamespaces: boolean): readonly TreeRow[] {
+  const rows = trees.map((judged): TreeRow => {
+    const { standing, verdict, hasStages } = judged;
+    const [{ kind, instance }] = standing.tree;
+    const verification = verificationOf(standing);
     return {
       key: instance.key,
-      kind: kind.definition.spec.kind,
+      kind: titleOfKind(kind),
       definition: kind.name,
       stage: hasStages && hasNamespaces ? standing.stage + 1 : undefined,
-      standing: word,
+      standing: verdict,
       // What has passed with the earlier code says nothing about the release.
-      verification: word === "stable" && verification !== "failed" ? undefined : verification,
-      message: describeTrouble(tree) ?? describeWait(standing, hasNamespaces),
+      verification: verdict === "stable" && verification !== "failed" ? undefined : verification,
+      message: describeTrouble(judged) ?? describeWait(standing, hasNamespaces),
     };
   });
-  const rank = ({ standing }: TreeRow): number => treeStandings.indexOf(standing);
+  const rank = ({ standing }: TreeRow): number => treeVerdicts.indexOf(standing);
   return rows.sort((a, b) => rank(a) - rank(b) || (a.stage ?? 0) - (b.stage ?? 0) || byCodeUnit(a.key, b.key));
 }
 
-function wordFor(standing: Standing, kinds: readonly Kind[]): TreeRow["standing"] {
-  const { tree } = standing;
-  const members = tree.filter(({ kind }) => kinds.includes(kind));
-  const isWithdrawn = ({ kind, instance }: Member): boolean =>
-    instance.isActive && kind.withdrawn?.includes(instance.revision) === true;
-  if (members.some(isWithdrawn)) return "returning";
-
-  const isHurt = describeTrouble(tree) !== undefined;
-  if (standing.is !== "leftOut" && members.every(({ kind }) => kind.isWithdrawn)) {
-    if (!isHurt || !members.some(isRecovering)) return isHurt ? "down" : "stable";
-    return tree.some(({ instance }) => instance.stall !== undefined) ? "failed" : "returning";
-  }
-  if (isHurt && members.some(hasStopped)) return "failed";
-  switch (standing.is) {
-    case "leftOut":
-      return "left out";
-    case "failed":
-      return standing.blame === "revision" ? "failed" : "down";
-    case "moving":
-      return standing.stalled === undefined ? "moving" : "failed";
-    case "behind":
-      return standing.health === "broken" ? "failed" : "behind";
-    case "updated":
-      return findBreaker(tree) === undefined ? "updated" : "down";
-  }
-}
-
-function hasStopped({ kind, instance }: Member): boolean {
-  return isStopped(kind) && kind.record.down?.includes(instance.key) === true;
-}
-
-/** The members that are down for a cause of their own, and not because of what they nest. */
-export function causesIn(tree: Tree): readonly Member[] {
-  return tree.filter((each) => isDown(each) && !each.children.some((child) => child.tree === tree && isDown(child)));
-}
-
-/** A stall says more than a wait, and a tree that is ready may still answer wrongly. */
-function describeTrouble(tree: Tree): string | undefined {
-  const causes = causesIn(tree);
-  const cause = causes.find(({ instance }) => instance.stall !== undefined) ?? causes[0];
-  const message = cause && (cause.instance.trouble?.message ?? "the controller has yet to report on it");
-  if (message !== undefined) return podCauseIn(message)?.rest ?? message;
-  const failed = verifiersOf(tree).find((each) => resultOf(each)?.failure !== undefined);
-  return failed && `${failed.name} fails: ${failed.after?.failure}`;
+function describeTrouble({ cause, failedVerification: failed }: JudgedTree): string | undefined {
+  if (cause === undefined) return failed && `${failed.name} fails: ${failed.after?.failure}`;
+  const message = cause.instance.trouble?.message ?? "the controller has yet to report on it";
+  return podCauseIn(message)?.rest ?? message;
 }
 
 function describeWait(standing: Standing, hasNamespaces: boolean): string {
@@ -108,14 +53,14 @@ function describeWait(standing: Standing, hasNamespaces: boolean): string {
   return gates.length === 0 ? "" : `due ${gates.join(", ")}`;
 }
 
-function verificationOf({ is, tree, trial }: Standing): TreeRow["verification"] {
-  const verifiers = verifiersOf(tree);
-  if (verifiers.length === 0) return undefined;
-  if (thoseThat("postponed", trial).length > 0) return "postponed";
-  if (trial?.when === "before" && thoseThat("open", trial).length === 0)
-    return thoseThat("failed", trial).length > 0 ? "failed before" : "passed before";
-  const results = verifiers.map(resultOf);
+function verificationOf({ is, tree, round }: Standing): TreeRow["verification"] {
+  const verifications = verificationsIn(tree);
+  if (verifications.length === 0) return undefined;
+  if (verificationsThatAre("postponed", round).length > 0) return "postponed";
+  if (round?.when === "before" && verificationsThatAre("open", round).length === 0)
+    return verificationsThatAre("failed", round).length > 0 ? "failed before" : "passed before";
+  const results = verifications.map(resultAfterMove);
   if (results.some((each) => each?.failure !== undefined)) return "failed";
-  if (is === "moving" || thoseThat("open", trial).length > 0) return "due";
+  if (is === "moving" || verificationsThatAre("open", round).length > 0) return "due";
   return results.every(isPass) ? "passed" : "not run";
 }

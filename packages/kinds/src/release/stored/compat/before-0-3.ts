@@ -1,19 +1,14 @@
-/** Reads the record of a kind's latest revision, whichever release of Slipway has stored it, and whichever command has changed it. */
+/** Reads what Slipway 0.2 and the builds before it have stored about a release. */
 
 import { conditionOf } from "@slipway/objects";
-import {
-  isLatestWithdrawn,
-  type RevisionRecord,
-  type RolloutStatus,
-  statusOf,
-} from "../../../definition/definition-status.ts";
+import { isLatestWithdrawn, type RolloutStatus, statusOf } from "../../../definition/definition-status.ts";
 import type { KindDefinition } from "../../../definition/kind-definition.ts";
 import { publicationOf } from "../../../definition/publication.ts";
 import { type ReleaseRecord, releaseRecordFormat, type Turn } from "../../../definition/release-record.ts";
-import { historyOf } from "../../decide/revision-change.ts";
-import { approvalsForRelease } from "../approvals.ts";
+import { revisionOfApproval, withApproval } from "../approvals.ts";
 import { nameOf } from "../links.ts";
-import { goingOnWithout, latestStatusOf } from "../rollout-status.ts";
+import { revisionHistoryOf } from "../revisions.ts";
+import { latestStatusOf } from "../rollout-status.ts";
 
 /** `status.rollout.release` in format 1. Before that, and for a kind alone, there was none. */
 interface FormerNote {
@@ -23,22 +18,18 @@ interface FormerNote {
   readonly isReturn?: boolean | undefined;
 }
 
-export function readRecord(definition: KindDefinition, linked: readonly KindDefinition[]): RevisionRecord {
-  const status = latestStatusOf(definition);
-  const { gate: _, stages: __, isWatched: ___, waitsFor, ...record } = status;
-  let release = status.release?.format === releaseRecordFormat ? status.release : migrate(definition, status, linked);
-  // An earlier `resume` knows only `waitsFor`, and an earlier `approve` names no revision.
-  if (waitsFor === undefined) release = goingOnWithout(release);
-  return { ...record, approved: approvalsForRelease(status, release.revisions), release };
-}
-
-function migrate(definition: KindDefinition, status: RolloutStatus, linked: readonly KindDefinition[]): ReleaseRecord {
+/** Makes today's record for a status that has a {@link FormerNote}, or none. */
+export function migrateRelease(
+  definition: KindDefinition,
+  status: RolloutStatus,
+  linked: readonly KindDefinition[],
+): ReleaseRecord {
   const note: FormerNote = status.release ?? {};
   const retiring = linked.find((each) => nameOf(each) === status.gate?.kind && statusOf(each).removesUsedField);
   const isPutOff = retiring !== undefined && status.release === undefined;
   // The revisions under way that lack a note count as one release.
   const isUnnoted = (each: KindDefinition): boolean => isUnderWay(each) && latestStatusOf(each).release === undefined;
-  const members = linked.filter(
+  const kinds = linked.filter(
     (each) =>
       each === definition || (note.revisions?.includes(revisionOf(each)) ?? (isUnnoted(definition) && isUnnoted(each))),
   );
@@ -47,25 +38,25 @@ function migrate(definition: KindDefinition, status: RolloutStatus, linked: read
   const reported = linked.filter((each) => conditionOf(each, "Ready")?.reason === "Withdrawn");
   return {
     format: releaseRecordFormat,
-    revisions: members.map(revisionOf),
+    revisions: kinds.map(revisionOf),
     isReturn: note.isReturn,
-    isArriving: isPutOff || (isUnderWay(definition) && !members.some(hasBegun)) || undefined,
+    isArriving: isPutOff || (isUnderWay(definition) && !kinds.some(hasBegun)) || undefined,
     digest: publicationOf(definition)?.digest,
     retiring: isPutOff ? nameOf(retiring) : undefined,
     follows: note.after,
     without: isHalted ? [] : reported.map(revisionOf),
-    turn: status.wave?.length ? turnOf(definition, status, members) : undefined,
+    turn: status.wave?.length ? turnOf(definition, status, kinds) : undefined,
   };
 }
 
 /** A kind without a note was rolled out alone, so its wave may be ahead of the others' stages. So may that of a return. */
-function turnOf(definition: KindDefinition, status: RolloutStatus, members: readonly KindDefinition[]): Turn {
+function turnOf(definition: KindDefinition, status: RolloutStatus, kinds: readonly KindDefinition[]): Turn {
   const note: FormerNote | undefined = status.release;
   const own = [nameOf(definition)];
   return {
     number: 0,
     health: note?.isFix ? "broken" : status.isWatched ? "ready" : "down",
-    target: note === undefined || status.isReturn ? own : members.map(nameOf),
+    target: note === undefined || status.isReturn ? own : kinds.map(nameOf),
     moved: own,
   };
 }
@@ -76,9 +67,22 @@ function hasBegun(definition: KindDefinition): boolean {
 }
 
 function isUnderWay(definition: KindDefinition): boolean {
-  return !isLatestWithdrawn(definition) && historyOf(definition).stable !== revisionOf(definition);
+  return !isLatestWithdrawn(definition) && revisionHistoryOf(definition).stable !== revisionOf(definition);
 }
 
 function revisionOf(definition: KindDefinition): string {
   return statusOf(definition).revision ?? "";
+}
+
+/** An approval of those versions names no revision, and covers the revisions that went out `together` with the kind's own. */
+export function approvalsForRelease(status: RolloutStatus, together: readonly string[]): RolloutStatus["approved"] {
+  const { approved = [], revision } = status;
+  return approved
+    .filter((entry) => revisionOfApproval(entry) === undefined && !approved.includes(`${entry} for ${revision}`))
+    .reduce((next, stage) => withApproval(next, stage, [revision, ...together]), status).approved;
+}
+
+/** The definition that has halted a release. A controller of those versions says so only in `waitsFor`. */
+export function formerHaltOf({ release, gate, waitsFor }: RolloutStatus): string | undefined {
+  return release?.format === releaseRecordFormat || gate !== undefined ? undefined : waitsFor;
 }

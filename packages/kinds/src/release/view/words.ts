@@ -1,0 +1,62 @@
+/** How messages name kinds, stages, windows, instances and commands. */
+
+import { byCodeUnit, formatTime } from "@slipway/objects";
+import { remedy } from "@slipway/objects/facts";
+import { withdrawnAnnotation } from "../../definition/definition-status.ts";
+import type { RolloutStage } from "../../definition/kind-definition.ts";
+import { listSome } from "../../definition/names.ts";
+import type { ReleaseRecord } from "../../definition/release-record.ts";
+import type { Member } from "../decide/trees.ts";
+import type { Calendar } from "../stored/calendar.ts";
+import type { RunningAction } from "../stored/instance.ts";
+import type { Kind } from "../stored/kind.ts";
+
+export function titleOfKind({ definition }: Kind): string {
+  return definition.spec.kind;
+}
+
+export function stageTitleOf({ namespaceSelector = "all other namespaces" }: RolloutStage, index: number): string {
+  return `stage ${index + 1} (${namespaceSelector})`;
+}
+
+/** Names the window of a namespace, and says when it opens. Returns `undefined` if it is open. */
+export function describeWindow(namespace: string, calendar: Calendar): string | undefined {
+  const window = calendar.windowOf(namespace);
+  if (window.state === "open") return undefined;
+  const fact =
+    window.state === "closed" ? `which opens at ${formatTime(new Date(window.opensMs))}` : `whose ${window.problem}`;
+  return `the maintenance window of Namespace ${namespace}, ${fact}`;
+}
+
+export function describeAction({ name, kind, key }: RunningAction): string {
+  return `the end of the action ${name} of ${kind} ${key}`;
+}
+
+export function listKeys(members: readonly Member[]): string {
+  return listSome(members.map(({ instance }) => instance.key).sort(byCodeUnit), ", ", 3);
+}
+
+/** How a command names a rollout: `Site`, or `Site --release`. */
+export function commandTargetOf(
+  kind: string,
+  status: { readonly release?: Pick<ReleaseRecord, "revisions"> | undefined } | undefined,
+): string {
+  return (status?.release?.revisions.length ?? 0) > 1 ? `${kind} --release` : kind;
+}
+
+export function commandTargetOfKind(kind: Kind): string {
+  return commandTargetOf(titleOfKind(kind), { release: kind.state });
+}
+
+export function resumeCommand(kind: Kind): string {
+  return remedy("Resume", commandTargetOfKind(kind));
+}
+
+/** Says that a revision is withdrawn, and what to do. `resume` can bring back only the `latest` one. */
+export function withdrawnMessage(kind: string, revision: string, latest: string = revision): string {
+  const advice =
+    revision === latest
+      ? `roll it out again with: ${remedy("Resume", kind)}`
+      : `first remove its name from the KindDefinition's annotation ${withdrawnAnnotation}.`;
+  return `revision ${revision} was withdrawn. Apply corrected code, or ${advice}`;
+}
