@@ -48,7 +48,7 @@ function compare(checkout, cwd, count) {
   cpSync(join(cwd, "first"), join(cwd, "imports"), { recursive: true });
   const { stdout, cpu } = importChart(checkout, cwd, ["./v2", "--values=values.yaml"]);
   for (const key of subchartNames(count)) {
-    const finding = `${key}.main.port; ${key}.main.ports.client has its effect now`;
+    const finding = `${key}.main.port; `;
     if (!stdout.includes(finding)) throw new Error(`${checkout} did not find "${finding}":\n${stdout}`);
   }
   return cpu;

@@ -29,6 +29,7 @@ describe.skipIf(helm === undefined)("what import finds by rendering (needs helm)
     );
   const topic = (stdout: string, title: string) =>
     new RegExp(`^  ${title}.*:\\n((?:    .*\\n)+)`, "m").exec(stdout)?.[1]?.trim().split(/\n +/) ?? [];
+  const gone = (stdout: string) => topic(stdout, "Values that are gone").map((line) => line.replace(/;.*/, ""));
   const record = (name: string) => join(folder.path, `imports/.earlier/${name}.json`);
 
   test("a value is gone if it had an effect and has none, however the templates reach it", async () => {
@@ -63,66 +64,9 @@ describe.skipIf(helm === undefined)("what import finds by rendering (needs helm)
         "charts/library/templates/_a.tpl": '{{ define "library.shared" }}{{ get .Values "shared" }}{{ end }}',
       },
     );
-    expect(topic(stdout, "Values that are gone")).toEqual(["text, count, loud, undeclared"]);
-    expect(topic(stdout, "Undeclared values with which")).toEqual(["strict"]);
+    expect(gone(stdout)).toEqual(["text", "count", "loud", "undeclared"]);
+    expect(topic(stdout, "Undeclared values with which")).toEqual(["strict; it changed ConfigMap/release-name data.strict"]);
     expect(topic(stdout, "Not judged")).toEqual(["extra.host"]);
-  });
-
-  test("a new name is suggested only if it has the old effect", async () => {
-    const pod = (name: string, image: string, args: string, labels: string, network: string) =>
-      object(
-        "Pod",
-        `spec: { hostNetwork: {{ .Values.${network} }}, nodeSelector: {{ toJson .Values.${labels} }}, containers: [{ name: ${name}, image: "${image}", args: [${args}] }] }`,
-        `{{ .Release.Name }}-${name}`,
-      );
-    const given = { "given.yaml": "nodes: { zone: a }" };
-    const old = "{ image: { name: a, tag: b }, db: { port: 1, size: 2 }, nodes: {}, host: false }";
-    const oldArgs = '"--port={{ .Values.db.port }}", "--size={{ .Values.db.size }}"';
-    await importChart(
-      "moved",
-      1,
-      old,
-      pod("web", "{{ .Values.image.name }}:{{ .Values.image.tag }}", oldArgs, "nodes", "host"),
-    );
-    const { stdout } = await importChart(
-      "moved",
-      2,
-      "{ app: { tag: a, release: b, listen: 1, placement: {}, shared: false }, cache: { port: 1, size: 2, host: false } }",
-      pod(
-        "server",
-        "{{ .Values.app.tag }}:{{ .Values.app.release }}",
-        '"--port={{ .Values.app.listen }}", "--cache-port={{ .Values.cache.port }}", "--cache-size={{ .Values.cache.size }}", "{{ .Values.cache.host }}"',
-        "app.placement",
-        "app.shared",
-      ),
-      given,
-    );
-    expect(topic(stdout, "Values that are gone")).toEqual([
-      "nodes.zone, which you set; app.placement.zone has its effect now",
-      "image.name; app.tag has its effect now",
-      "image.tag; app.release has its effect now",
-      "db.port; app.listen has its effect now",
-      "host; app.shared has its effect now",
-      "db.size",
-    ]);
-  });
-
-  test("values that switch a part on and configure it are followed together", async () => {
-    const claim = (at: string) =>
-      `{{ if .Values.${at}.enabled }}\n${object("PersistentVolumeClaim", `spec: { resources: { requests: { storage: {{ .Values.${at}.size }} } } }`)}{{ end }}`;
-    await importChart("disk", 1, "disk: { enabled: false, size: 1Gi }", claim("disk"));
-    const given = { "given.yaml": "disk: { enabled: true, size: 5Gi }" };
-    const { stdout } = await importChart(
-      "disk",
-      2,
-      "main: { disk: { enabled: false, size: 1Gi } }",
-      claim("main.disk"),
-      given,
-    );
-    expect(topic(stdout, "Values that are gone")).toEqual([
-      "disk.enabled, which you set; main.disk.enabled has its effect now",
-      "disk.size, which you set; main.disk.size has its effect now",
-    ]);
   });
 
   test("a switch is not gone if it can still turn off what is now on by default", async () => {
@@ -145,7 +89,7 @@ describe.skipIf(helm === undefined)("what import finds by rendering (needs helm)
     await importChart("many", 1, keys.map((key, index) => `${key}: ${index % 2 ? index : "a"}`).join("\n"), template);
     const before = runs().length;
     const { stdout } = await importChart("many", 2, "", settings({ a: "b" }));
-    expect(topic(stdout, "Values that are gone").join(", ").split(", ")).toEqual(keys);
+    expect(gone(stdout)).toEqual(keys);
     expect(runs().length - before).toBeLessThan(20);
     expect(existsSync(record("many"))).toBe(false);
   });
@@ -173,50 +117,23 @@ users: [{ name: jane, code: xyz }], tls: { secret: certs }, unusedPassword: sesa
         object("Pod", "spec: { volumes: [{ name: a, secret: { secretName: {{ .Values.tls.secret }} } }] }"),
       { "given.yaml": "mine: b" },
     );
-    expect(stderr).toContain("default passwords: passcode, db.word. Every");
-    expect(stderr).toContain("other defaults: pin, encoded, users[0].code, fallback. If");
-  });
-
-  test("random output and fixed names come with the values that cure them, and these do", async () => {
-    const values =
-      '{ auth: { word: "", other: "" }, rolls: true, enabled: true, account: robot, scoped: false, serviceName: "" }';
-    const template = `{{ if .Values.enabled }}
-${settings({ a: "{{ .Values.auth.word | default (randAlphaNum 9) }}", b: "{{ .Values.auth.other }}" }, "Secret")}
-${settings({ roll: "{{ if .Values.rolls }}{{ uuidv4 }}{{ end }}", always: "{{ uuidv4 }}" })}
-${object("ServiceAccount", "", "{{ .Values.account }}")}
-${object("Service", "", "{{ .Values.serviceName | default `web` }}")}
-${object("Endpoints", "", "{{ if .Values.scoped }}{{ .Release.Name }}-{{ end }}peers")}
-${object("LimitRange", "", "limits")}{{ end }}`;
-    const { stderr } = await importChart("cures", 1, values, template);
-    expect(stderr).toContain(
-      "In a kind, pass secret() for auth.word, and set rolls to false. No value was found that cures ConfigMap/release-name data.always.\n",
-    );
-    expect(stderr).toContain(
-      "so put the instance's name into account, serviceName, and set scoped to true. Give each of those values another ending. No value was found that cures LimitRange/limits, so",
-    );
-    const given = { "given.yaml": "{ auth: { word: a }, rolls: false, scoped: true }" };
-    const cured = await importChart("cures", 1, values, template, given);
-    expect(cured.stderr).toContain("two runs: ConfigMap/release-name data.always. No value was found that cures this");
-    expect(cured.stderr).not.toContain("peers");
-  });
-
-  test("a cure is told from its neighbours in a file, and a certificate is not left to secret()", async () => {
-    const { stderr } = await importChart(
-      "file",
-      1,
-      '{ host: "", word: "", global: { word: "" }, tls: { enabled: true, ownSecret: "", file: "", note: "" } }',
-      `${settings({ conf: "host={{ .Values.host }} word={{ coalesce .Values.global.word .Values.word (randAlphaNum 9) }}" }, "Secret")}
-{{ if and .Values.tls.enabled (not .Values.tls.ownSecret) }}
-${object("Secret", 'data: { key: {{ genPrivateKey "ecdsa" | b64enc }} }', "{{ .Release.Name }}-tls")}
-{{ else }}# {{ required "name the file" .Values.tls.file }}{{ end }}`,
-    );
-    expect(stderr).toContain("In a kind, pass secret() for word, and set tls.ownSecret, and set tls.file.\n");
+    expect(stderr).toMatchInlineSnapshot(`
+      "warning: shared-1.0.0: it has default credentials, which are the same in every release:
+        Secret/release-name data.a, changed by passcode
+        Secret/release-name data.url, changed by db.word
+      warning: shared-1.0.0: its Secrets hold other defaults:
+        Secret/release-name data.b, changed by pin
+        Secret/release-name-tokens data.a, changed by encoded
+        Secret/release-name data.d, changed by users[0].code
+        Secret/release-name data.c, changed by fallback
+      "
+    `);
   });
 
   const podWith = (container: string, more = "") =>
     object("Pod", `spec: { containers: [{ name: web, ${container} }], ${more} }`);
 
-  test("default logins are found outside Secrets, and secret() is advised only where any text will do", async () => {
+  test("default logins are found outside Secrets and in hashes", async () => {
     const { stderr } = await importChart(
       "logins",
       1,
@@ -235,36 +152,29 @@ dbPassword: twice, url: "db://app:twice@db", adminPassword: $2a$10$abc, password
         podWith('args: ["--password={{ .Values.word }}"], env: [{ name: ROOT_PASSWORD, value: toor }]'),
       { "values.schema.json": JSON.stringify({ properties: { shortToken: { maxLength: 4 } } }) },
     );
-    expect(stderr).toContain("default passwords: accounts[0].secretKey, word, ui.password. Every");
-    expect(stderr).toContain(
-      "credentials: shortToken, rawPassword, dbPassword, url, adminPassword, Pod/release-name spec.containers[web].env[ROOT_PASSWORD].value.",
-    );
-    expect(stderr).toContain("generates: token (a UUID), line (a bcrypt hash");
-    expect(stderr).not.toMatch(/In a kind, pass|passwordPolicy|letmein|toor/);
+    expect(stderr).toMatchInlineSnapshot(`
+      "warning: logins-1.0.0: it has default credentials, which are the same in every release:
+        ConfigMap/release-name data.script, changed by accounts[0].secretKey
+        Pod/release-name spec.containers[web].args[], changed by word
+          same text: Secret/release-name data.a
+        the value ui.password
+        ConfigMap/release-name data.sum, changed by ui.password
+          a line of a template has both ui.password and a hash function
+        ConfigMap/release-name data.script, changed by shortToken
+        Secret/release-name data.a, changed by rawPassword
+        ConfigMap/release-name data.logins, changed by dbPassword
+          same text: ConfigMap/release-name data.url
+        ConfigMap/release-name data.url, changed by url
+        ConfigMap/release-name data.logins, changed by adminPassword
+        Pod/release-name spec.containers[web].env[ROOT_PASSWORD].value, in a line that no value was seen to change
+      warning: logins-1.0.0: its output differs between two runs:
+        Secret/release-name data.b, changed by line
+        Secret/release-name data.c, changed by token
+      "
+    `);
   });
 
-  test("secret() is advised with the chart's length, and a pod's spec and a shared host are named", async () => {
-    const { stderr } = await importChart(
-      "long",
-      1,
-      `{ secretKey: "", token: "", password: ${"change me ".repeat(4)}now }`,
-      settings(
-        {
-          a: "{{ .Values.secretKey | default (randAlpha 60) }}",
-          b: "{{ .Values.token | default (randAlpha 20) }}",
-          c: "{{ .Values.password }}",
-        },
-        "Secret",
-      ) +
-        podWith('args: ["-cookie {{ .Values.token }}"]') +
-        object("Ingress", 'spec: { rules: [{ host: wiki.example }, { host: "{{ .Release.Name }}.example" }] }'),
-    );
-    expect(stderr).toContain("use secret(key, { length: 60 }) for secretKey. The chart writes token into a pod's spec");
-    expect(stderr).toContain("use secret(key, { length: 43 }) for password.\n");
-    expect(stderr).toContain("fixed hosts, which are the same in every release: wiki.example. The");
-  });
-
-  test("secret() is not advised for another system's credential, or for one that a file repeats", async () => {
+  test("a file's literal passwords are found, but not its code", async () => {
     const file = (...lines: string[]) => ["[main]", ...lines].join("\n\n    ");
     const { stderr } = await importChart(
       "foreign",
@@ -283,38 +193,18 @@ admin: { password: word4, email: me@example.org } }`,
           clean: file("password = {{ .Values.cache.password }}", "; password = word3", "password = read(path)"),
         }),
     );
-    expect(stderr).toContain("default passwords: cache.password. Every");
-    expect(stderr).toContain(
-      "credentials: stripe.apiKey, db.password, admin.password, ConfigMap/release-name data.copy, ConfigMap/release-name data.literal. Random",
-    );
-    expect(stderr).not.toMatch(/admin\.email|word\d/);
-  });
-
-  test("a new name comes with the values that hold the old one, and is not advised if an address or image would break", async () => {
-    const { stderr } = await importChart(
-      "addresses",
-      1,
-      '{ index: search, indexUrl: "http://search:9000", queue: jobs, program: cache }',
-      ["index", "queue", "program"].map((key) => object("Service", "", `{{ .Values.${key} }}`)).join("") +
-        podWith(
-          'image: {{ .Values.program }}, args: ["{{ .Values.indexUrl }}"], env: [{ name: QUEUE, value: jobs.default.svc }]',
-        ),
-    );
-    expect(stderr).toContain(
-      "name into index, and put the new name of Service/search into indexUrl. No value was found that cures Service/jobs, Service/cache,",
-    );
-    expect(stderr).toContain("env[QUEUE].value would point at nothing");
-  });
-
-  test("no cure takes away what a pod mounts", async () => {
-    const { stderr } = await importChart(
-      "mounts",
-      1,
-      "{ create: true, tls: true, withKey: true }",
-      `{{ if and .Values.create .Values.tls }}\n${object("Secret", "stringData: { {{ if .Values.withKey }}key: {{ randAlpha 9 }}{{ end }} }")}{{ end }}\n${podWith("image: a", "volumes: [{{ if .Values.tls }}{ name: a, secret: { secretName: {{ .Release.Name }} } }{{ end }}]")}`,
-    );
-    expect(stderr).toContain("No value was found that cures this");
-    expect(stderr).not.toContain("drop()");
+    expect(stderr).toMatchInlineSnapshot(`
+      "warning: foreign-1.0.0: it has default credentials, which are the same in every release:
+        Secret/release-name data.a, changed by stripe.apiKey
+        Secret/release-name data.b, changed by db.password
+        ConfigMap/release-name data.clean, changed by cache.password
+        ConfigMap/release-name data.copy, changed by admin.password
+        ConfigMap/release-name data.copy, in a line that no value was seen to change
+        ConfigMap/release-name data.literal, in a line that no value was seen to change
+      warning: foreign-1.0.0: it has fixed names, which are the same in every release:
+        Service/db
+      "
+    `);
   });
 
   const withStore = (name: string, version: number, values: string, template: string) => ({
@@ -349,10 +239,8 @@ admin: { password: word4, email: me@example.org } }`,
     );
     await importChart("drops", 1, "", "", withStore("drops", 1, "{ disk: a, class: b }", claim));
     const { stdout } = await importChart("drops", 2, "", "", { "given.yaml": "db: { class: c }" });
-    expect(topic(stdout, "Subcharts that are gone")).toEqual([
-      "db; it has data, so import it from the earlier version's charts/ and render it too",
-    ]);
-    expect(topic(stdout, "Values that are gone")).toEqual(["db.class, which you set"]);
+    expect(topic(stdout, "Subcharts that are gone")).toEqual(["db, which made PersistentVolumeClaim/release-name"]);
+    expect(gone(stdout)).toEqual(["db.class, which you set"]);
   });
 
   test("a subchart is left out until it is switched on, and then its switches take few renders", async () => {
@@ -367,7 +255,7 @@ admin: { password: word4, email: me@example.org } }`,
     const before = runs().length;
     const { stdout, stderr } = await importChart("off", 2, off, "", { ...next, "given.yaml": "db: { enabled: true }" });
     expect(stderr).toContain("it calls lookup");
-    expect(topic(stdout, "Values that are gone").join(", ")).toBe(
+    expect(gone(stdout).join(", ")).toBe(
       keys
         .slice(1)
         .map((key) => `db.${key}`)
@@ -414,7 +302,9 @@ admin: { password: word4, email: me@example.org } }`,
     });
     folder.write("imports/.earlier/later.json", text);
     const { stdout } = await importChart("later", 3, "key: ''", picky, given);
-    expect(stdout).toContain("From 1.0.0 to 3.0.0:\n  Values that are gone:\n    old\n\n");
+    expect(stdout).toContain(
+      "From 1.0.0 to 3.0.0:\n  Values that are gone:\n    old; it changed ConfigMap/release-name data.b\n\n",
+    );
     expect(existsSync(record("later"))).toBe(false);
     expect((await importChart("later", 3, "key: ''", picky, given)).stdout).not.toContain("From");
   });
@@ -427,18 +317,18 @@ admin: { password: word4, email: me@example.org } }`,
     expect(topic((await next(2)).stdout, "Not judged")).toEqual(["old"]);
     const text = readFileSync(record("idle"), "utf8");
     const { stdout } = await next(2, { "given.yaml": "enabled: true" });
-    expect(topic(stdout, "Values that are gone")).toEqual(["old; new has its effect now"]);
+    expect(gone(stdout)).toEqual(["old"]);
     folder.write("imports/.earlier/idle.json", text);
     expect((await next(3)).stdout).toContain("From 2.0.0 to 3.0.0, the trial renders show nothing");
   });
 
-  test("a schema that refuses an old value does not keep its new name from being found", async () => {
+  test("a schema that refuses an old value does not keep it from being judged", async () => {
     await importChart("strict", 1, "old: a", settings({ a: "{{ .Values.old }}" }));
     const files = {
       "values.schema.json": JSON.stringify({ properties: { new: {} }, additionalProperties: false }),
       "given.yaml": "old: b",
     };
     const { stdout } = await importChart("strict", 2, "new: a", settings({ a: "{{ .Values.new }}" }), files);
-    expect(topic(stdout, "Values that are gone")).toEqual(["old, which you set; new has its effect now"]);
+    expect(gone(stdout)).toEqual(["old, which you set"]);
   });
 });

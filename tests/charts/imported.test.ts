@@ -29,7 +29,7 @@ describe.skipIf(helm === undefined)("an imported chart (needs helm)", () => {
     expect(stdout).toContain('creates: ["configmaps", "roles.rbac.authorization.k8s.io", "secrets"],');
     expect(stdout).toContain('{ apiGroups: [""], resources: ["configmaps"], verbs: ["get"] },');
     expect(stderr).toMatch(
-      /probe\.json.*\n.*passwords: auth\.adminPassword\. .*\n.*data\.password.*\n.*lookup: templates.*\n.*now: templates.*\n.*crds\/carts/,
+      /probe\.json.*\n.*credentials.*\n.*by auth\.adminPassword\n.*two runs:\n.*data\.password.*\n.*lookup: templates.*\n.*now: templates.*\n.*crds\/carts/,
     );
   });
 
@@ -98,7 +98,7 @@ ${more}{{ end }}`,
     const first = await slipway("import", "notes", "--values", "on.yaml");
     expect(first.stdout).not.toContain("From");
     expect(first.stderr).toMatch(
-      /every release: ConfigMap\/common\. .*\n.*immutable field: Deployment\/release-name spec\.selector\. .*\n.*Revision: Job\/release-name-1\./,
+      /every release:\n {2}ConfigMap\/common\n.*immutable field: Deployment\/release-name spec\.selector\. .*\n.*Revision: Job\/release-name-1\./,
     );
     const role = `{ apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: { name: "{{ .Release.Name }}" }, rules: [{ apiGroups: [""], resources: [secrets], verbs: [get, list] }] }`;
     write("2.0.0", "disk: { size: 1, old: {} }\nfiles: {}", "store", `---\n${role}\n`);
@@ -106,11 +106,14 @@ ${more}{{ end }}`,
     expect(next.stderr).toContain("lack the namespace: ClusterRole/release-name.");
     expect(next.stdout).toContain(`From 1.0.0 to 2.0.0:
   Values that are gone:
-    old.a, which you set
-    disk.class
-  Objects that are renamed or gone:
-    PersistentVolumeClaim/release-name-data → PersistentVolumeClaim/release-name-store; it has data, which the kind must keep mounted
-    Service/release-name is gone
+    old.a, which you set; it changed Service/release-name spec.type
+    disk.class; it changed Service/release-name spec.clusterIP
+  Objects that are gone:
+    PersistentVolumeClaim/release-name-data, which has data
+    Service/release-name
+  Objects that are new:
+    PersistentVolumeClaim/release-name-store
+    ClusterRole/release-name
   Immutable fields:
     Deployment/release-name spec.selector changes from {"matchLabels":{"v":"1.0.0"}} to {"matchLabels":{"v":"2.0.0"}}; slipway plan shows the line that lets it through
   New rights:

@@ -12,7 +12,6 @@ import {
   objectsAt,
   textAt,
 } from "@slipway/objects";
-import { listFirst } from "@slipway/objects/internal";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import { trialRelease } from "./chart-trial.ts";
 import { literal, memberName } from "./type-text.ts";
@@ -81,32 +80,28 @@ const releaseFields = ["IsUpgrade", "IsInstall", "Revision"].flatMap((name) => [
 ]);
 
 /** Returns one warning about some places, or none if there are none. */
-export function warningAbout(fact: string, places: readonly string[], remedy: string, shown = 3): string[] {
-  return places.length === 0 ? [] : [`${fact}: ${listFirst(places, shown)}. ${remedy}`];
+export function warningAbout(fact: string, places: readonly string[], consequence: string): string[] {
+  return places.length === 0 ? [] : [`${fact}: ${places.join(", ")}. ${consequence}`];
 }
 
 export function findWarnings(files: ChartFiles): string[] {
   const inChart = (paths: readonly string[]): string[] => paths.map((path) => path.replace(/^[^/]*\//, ""));
   return [
-    ...warningAbout(
-      "it calls lookup",
-      inChart(templatesCalling(files, "lookup")),
-      "In a kind that finds nothing, so pass what it looks for as values.",
-    ),
+    ...warningAbout("it calls lookup", inChart(templatesCalling(files, "lookup")), "In a kind that finds nothing."),
     ...warningAbout(
       "it calls now",
       inChart(templatesCalling(files, "now")),
-      "A kind's render fails if the time reaches a child, so switch that field off or patch it.",
+      "A kind's render fails if the time reaches a child.",
     ),
     ...warningAbout(
       "it tells an install from an upgrade",
       inChart([...new Set(releaseFields.flatMap((name) => templatesCalling(files, name)))]),
-      "In a kind every render is a first install, so check that no migration is left out.",
+      "In a kind every render is a first install.",
     ),
     ...warningAbout(
       "crds/ is left out",
       inChart([...files.keys()].filter((path) => pathInChart(path).startsWith("crds/"))),
-      "All instances share those definitions, so install them once with slipway apply.",
+      "All instances share those definitions.",
     ),
   ];
 }

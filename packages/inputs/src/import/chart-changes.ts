@@ -1,11 +1,11 @@
 /** What will matter when the next version of a chart takes the place of the one that was imported. */
-import { diffObjects, type JsonObject, type KubernetesObject, memberAt, objectAt, textAt } from "@slipway/objects";
+import { diffObjects, type JsonObject, type KubernetesObject, objectAt, objectsAt, textAt } from "@slipway/objects";
 import { formatValues, gainedRights, groupBy, immutableDifferences, isHook } from "@slipway/objects/facts";
-import { andMore } from "@slipway/objects/internal";
 import { resourceOf, rulesFor } from "./chart-advice.ts";
 import { byName } from "./chart-trial.ts";
 import { findGoneSubcharts } from "./probe/gone-subcharts.ts";
 import { findGoneValues, type GoneValue, skippedSubcharts } from "./probe/gone-values.ts";
+import { nameOf } from "./probe/outline.ts";
 import type { Prober } from "./probe/prober.ts";
 
 type Objects = ReadonlyMap<string, KubernetesObject>;
@@ -21,22 +21,17 @@ interface Upgrade {
 
 export async function describeUpgrade(before: Prober, after: Prober): Promise<Upgrade> {
   const subcharts = findGoneSubcharts(before, after);
-  const isImplied = ({ path, isGiven, successor }: GoneValue): boolean =>
-    !isGiven &&
-    successor === undefined &&
-    subcharts.some((each) => path.replace(/^global\./, "").startsWith(`${each.path}.`));
+  const isImplied = ({ path, isGiven }: GoneValue): boolean =>
+    !isGiven && subcharts.some((each) => path.replace(/^global\./, "").startsWith(`${each.path}.`));
   const values = (await findGoneValues(before, after)).filter((each) => !isImplied(each));
-  const cure = "; it has data, so import it from the earlier version's charts/ and render it too";
-  const objects = Object.entries(compareObjects(byName(before.output), byName(after.output))).map(
-    ([topic, facts]) => [topic, [...facts.slice(0, maxLines), ...andMore(facts.length - maxLines)]] as const,
-  );
+  const objects = Object.entries(compareObjects(byName(before.output), byName(after.output)));
   const listed = (verdict: GoneValue["verdict"]): string[] =>
     listValues(foldIdle(values.filter((each) => each.verdict === verdict)));
   const skipped = skippedSubcharts(before, after);
   const topics = [
     [
       "Subcharts that are gone, with their values",
-      subcharts.map((each) => each.path + (each.objects.some(hasData) ? cure : "")),
+      subcharts.map((each) => `${each.path}, which made ${each.objects.map(nameOf).join(", ")}`),
     ],
     ["Values that are gone", listed("gone")],
     ["Undeclared values with which the new version does not render", listed("refused")],
@@ -71,10 +66,10 @@ function foldIdle(values: readonly GoneValue[]): readonly GoneValue[] {
 /** All are listed. Those about which there is no more to say share their lines. */
 function listValues(values: readonly GoneValue[]): string[] {
   const [noted, plain]: [string[], string[]] = [[], []];
-  for (const { path, isGiven, successor, isMentioned, verdict } of values) {
+  for (const { path, isGiven, places, isMentioned, verdict } of values) {
     const notes = [
       isGiven ? ", which you set" : "",
-      successor === undefined ? "" : `; ${successor} has its effect now`,
+      places.length === 0 ? "" : `; it changed ${places.join(", ")}`,
       isMentioned && verdict === "gone" ? "; a template still names it, so it may count with other values" : "",
     ].join("");
     const last = plain.at(-1);
@@ -88,19 +83,12 @@ function listValues(values: readonly GoneValue[]): string[] {
 function compareObjects(before: Objects, after: Objects): Record<string, readonly string[]> {
   const onlyIn = (some: Objects, others: Objects): string[] =>
     [...some].flatMap(([name, object]) => (others.has(name) || isHook(object) ? [] : name));
-  const added = onlyIn(after, before);
-  const dropped = onlyIn(before, after).map((name) => {
-    const [kind, own] = name.split("/");
-    const successors = added.filter(
-      (each) => each.startsWith(`${kind}/`) || (each.endsWith(`/${own}`) && [name, each].every(isWorkloadName)),
-    );
-    const fate = successors.length === 0 ? "is gone" : `→ ${successors.join(" or ")}`;
-    return `${name} ${fate}${hasData(before.get(name)) ? "; it has data, which the kind must keep mounted" : ""}`;
-  });
+  const dropped = onlyIn(before, after).map((name) => (hasData(before.get(name)) ? `${name}, which has data` : name));
   const [earlier, later] = [[...before.values()], [...after.values()]];
   const resources = new Set(earlier.map(resourceOf));
   return {
-    "Objects that are renamed or gone": dropped,
+    "Objects that are gone": dropped,
+    "Objects that are new": dropped.length > 0 ? onlyIn(after, before) : [],
     "Immutable fields": immutableChanges(before, after).map(({ place, how, outcome }) => `${place} ${how}; ${outcome}`),
     "New rights": [
       ...[...new Set(later.map(resourceOf))].flatMap((each) => (resources.has(each) ? [] : `creates: ${each}`)),
@@ -110,11 +98,7 @@ function compareObjects(before: Objects, after: Objects): Record<string, readonl
 }
 
 function hasData(object: KubernetesObject | undefined): boolean {
-  return object?.kind === "PersistentVolumeClaim" || memberAt(object, "spec", "volumeClaimTemplates") !== undefined;
-}
-
-function isWorkloadName(name: string): boolean {
-  return /^(?:Deployment|StatefulSet|DaemonSet)\//.test(name);
+  return object?.kind === "PersistentVolumeClaim" || objectsAt(object, "spec", "volumeClaimTemplates").length > 0;
 }
 
 /** Hooks are made anew for each run, so none of their fields counts. */

@@ -5,13 +5,12 @@ import { isHook } from "@slipway/objects/facts";
 import { warningAbout } from "./chart-advice.ts";
 import { immutableChanges } from "./chart-changes.ts";
 import { byName, type Trial } from "./chart-trial.ts";
-import { cureForFixedNames } from "./probe/fixed-names.ts";
-import { routedHosts } from "./probe/hosts.ts";
+import { warnOfFixedHosts, warnOfFixedNames } from "./probe/fixed-names.ts";
 import type { Prober } from "./probe/prober.ts";
 
 export async function findHabits(prober: Prober): Promise<string[]> {
   const { output, trial } = prober;
-  const files = prober.filesFor(prober.given, false);
+  const files = prober.filesFor(prober.given);
   const first = byName(output);
   const vary = async (...[changed, options]: Parameters<Trial>): Promise<typeof first | undefined> => {
     const result = await trial(changed, { ...options, isOnce: true });
@@ -26,32 +25,26 @@ export async function findHabits(prober: Prober): Promise<string[]> {
   ]);
   const namesWhere = (holds: (name: string, object: KubernetesObject) => boolean | undefined): string[] =>
     [...first].flatMap(([name, object]) => (holds(name, object) ? name : []));
-  const immutable = immutableChanges(first, upgraded ?? first);
-  const fixed = namesWhere((name) => renamed?.has(name));
-  const secondHosts = routedHosts(prober.baseline.outlineOf([...(renamed?.values() ?? [])]));
+  // A random field differs in the next version too, without having the version in it.
+  const random = immutableChanges(first, byName({ ...output, objects: output.repeated ?? output.objects }));
+  const immutable = immutableChanges(first, upgraded ?? first).filter(
+    ({ place }) => !random.some((each) => each.place === place),
+  );
+  const fixed = renamed
+    ? await Promise.all([warnOfFixedNames(prober, renamed), warnOfFixedHosts(prober, renamed)])
+    : [];
   return [
-    ...warningAbout(
-      "it has fixed names, which are the same in every release",
-      fixed,
-      await cureForFixedNames(prober, fixed),
-      10,
-    ),
-    ...warningAbout(
-      "it has fixed hosts, which are the same in every release",
-      routedHosts(prober.baseline.outline).filter((host) => secondHosts.includes(host)),
-      "The Ingresses or routes of all instances would claim them, so give each instance its own.",
-    ),
+    ...fixed.flat(),
     ...warningAbout(
       "the names of cluster-scoped objects lack the namespace",
       namesWhere((name, object) => isClusterScoped(object) && moved?.has(name) && !renamed?.has(name)),
-      "Instances of one name in two namespaces would both want them, so put the namespace into releaseName.",
+      "Instances of one name in two namespaces would both want them.",
     ),
     ...[...new Set(immutable.map(({ outcome }) => outcome))].flatMap((outcome) =>
       warningAbout(
         "its version is in an immutable field",
         immutable.flatMap((each) => (each.outcome === outcome ? each.place : [])),
         `At each upgrade, ${outcome}.`,
-        10,
       ),
     ),
     ...warningAbout(

@@ -42,6 +42,8 @@ interface ChartModule {
   readonly earlier?: { readonly file: string; readonly text: string | undefined } | undefined;
 }
 
+const whereCuresAre = "The usual cures are in Slipway's manual: docs/reference/chart-cures.md";
+
 export function isChart(path: string, { repo }: ChartSource, cwd: string): boolean {
   return findRenderedInput(path, cwd, { repo })?.type === "chart";
 }
@@ -138,7 +140,7 @@ async function convert(
   const prober = output && new Prober({ ...version, output });
   const [comparison, ...warnings] = await Promise.all([
     compareWithEarlier({ ...version, prober }, earlier, join(options.output, file)),
-    prober ? warnOfSharedDefaults(prober, earlier !== undefined || files !== loaded) : [],
+    prober ? warnOfSharedDefaults(prober) : [],
     prober ? warnOfRandomOutput(prober) : [],
     findWarnings(withoutSubcharts(files, unusedFolders(chart, values))),
     prober
@@ -146,6 +148,7 @@ async function convert(
       : [`it does not render with ${options.values ? "these" : "its default"} values: ${result}`],
   ]);
   for (const warning of warnings.flat()) warn(warning);
+  const cures = warnings.flat().length > 0 || comparison.lines.length > 1 ? `\n${whereCuresAre}\n` : "";
   const upgrade = comparison.lines.length > 0 ? `\n${comparison.lines.join("\n")}\n` : "";
 
   const advice = output
@@ -157,7 +160,7 @@ async function convert(
   return {
     file,
     text,
-    advice: `${upgrade}\n${advice}\n`,
+    advice: `${upgrade}${cures}\n${advice}\n`,
     earlier: { file: recordFileOf(file), text: comparison.record },
   };
 }

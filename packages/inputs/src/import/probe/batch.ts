@@ -20,7 +20,7 @@ interface Subject {
   readonly baseline: Baseline;
   readonly trial: Trial;
   valuesWith(settings: readonly Setting[]): JsonObject;
-  filesFor(values: JsonObject, isChecked: boolean): ChartFiles;
+  filesFor(values: JsonObject): ChartFiles;
 }
 
 const driver = `{{- $batch := .Values.slipwayBatch }}{{ $_ := unset .Values "slipwayBatch" }}
@@ -60,7 +60,7 @@ export async function tryInBatch(
   settings: readonly Setting[],
   names: readonly string[],
 ): Promise<Change[][] | undefined> {
-  const plain = subject.filesFor(subject.given, false);
+  const plain = subject.filesFor(subject.given);
   const files =
     withDriver.get(plain) ??
     new Map(plain).set(`${subject.chart.folder}templates/slipway-batch.yaml`, Buffer.from(driver));

@@ -1,16 +1,16 @@
 /** Finds the values that changed the output of a chart's earlier version, and change nothing in the next. */
 import { isJsonArray, isJsonObject, type JsonValue, jsonEquals, memberAt } from "@slipway/objects";
 import type { ChartValues } from "../chart-values.ts";
-import type { Effect, Prober } from "./prober.ts";
-import { findSuccessors } from "./successors.ts";
+import { placeOf } from "./outline.ts";
+import { type Effect, MARK, type Prober } from "./prober.ts";
 import { type Leaf, leavesOf, type Setting } from "./value-paths.ts";
 
 export interface GoneValue {
   readonly path: string;
   /** Whether `--values` sets it. */
   readonly isGiven: boolean;
-  /** A value of the next version that has the old effect. */
-  readonly successor?: string | undefined;
+  /** What it changed in the earlier version. */
+  readonly places: readonly string[];
   /** Whether a template of the next version still names it. */
   readonly isMentioned: boolean;
   /** `idle` changed nothing in either version, `refused` fails the next one's render, and `unknown` could not be tried. */
@@ -25,26 +25,39 @@ export async function findGoneValues(before: Prober, after: Prober): Promise<Gon
       (declares(before.chart, leaf) || before.isGiven(leaf) || !mentioned.has(leaf.path)),
   );
   const now = await tryValues(after, undeclared);
-  const candidates = undeclared.filter((leaf) => typeof now.get(leaf)?.effect !== "object");
+  const candidates = undeclared.filter((leaf) => typeof now.get(leaf) !== "object");
   const earlier = await tryValues(before, candidates);
   const verdictOf = (leaf: Leaf): GoneValue["verdict"] => {
-    const [old, next] = [earlier.get(leaf)?.effect, now.get(leaf)?.effect];
+    const [old, next] = [earlier.get(leaf), now.get(leaf)];
     if (next === "fails" && old !== "fails") return "refused";
     return typeof old === "string" || next !== undefined ? "unknown" : old === undefined ? "idle" : "gone";
   };
   const ordered = candidates.toSorted((a, b) => Number(before.isGiven(b)) - Number(before.isGiven(a)));
-  const lost = ordered.flatMap((leaf) => {
-    const { setting, effect } = earlier.get(leaf) ?? {};
-    return setting && typeof effect === "object" ? [{ setting, effect }] : [];
-  });
-  const successors = await findSuccessors(lost, before, after);
   return ordered.map((leaf) => ({
     path: leaf.path,
     isGiven: before.isGiven(leaf),
-    successor: successors.get(leaf),
+    places: placesOf(earlier.get(leaf)),
     isMentioned: mentioned.has(leaf.path),
     verdict: verdictOf(leaf),
   }));
+}
+
+/** An object that comes or goes as a whole is one place. The path of a field ends where a mark has named a key or an item. */
+function placesOf(effect: Effect | undefined): string[] {
+  const changes = typeof effect === "object" ? effect : [];
+  const whole = changes.flatMap(({ object, field }) => (field === "" ? object : []));
+  const places = changes.map((each) => (whole.includes(each.object) ? each.object : placeOf(each)));
+  const marked = new RegExp(`(?:\\[[^\\]]*|\\.[^.[ ]*)${MARK}.*`);
+  return [
+    ...new Set(
+      places.map((place) =>
+        place
+          .replace(/zq\d+qz/gi, MARK)
+          .replace(marked, "")
+          .replaceAll(MARK, "*"),
+      ),
+    ),
+  ];
 }
 
 /** The subcharts that were switched off, and of whose values the next version lacks some. */
@@ -56,17 +69,14 @@ export function skippedSubcharts(before: Prober, after: Prober): string[] {
 }
 
 /** A mark is not enough for a value that is only tested or compared, so such a one gets further contents. */
-async function tryValues(
-  prober: Prober,
-  leaves: readonly Leaf[],
-): Promise<Map<Leaf, { setting: Setting; effect: Effect }>> {
-  const found = new Map<Leaf, { setting: Setting; effect: Effect }>();
+async function tryValues(prober: Prober, leaves: readonly Leaf[]): Promise<Map<Leaf, Effect>> {
+  const found = new Map<Leaf, Effect>();
   const present = new Map(prober.leaves.map(({ path, value }) => [path, value]));
   const marked = prober.marked(leaves);
   for (const vary of [undefined, ownContent, otherContent]) {
     const settings = marked.flatMap((setting): Setting[] => {
-      if (typeof found.get(setting.leaf)?.effect === "object") return [];
-      const varied = vary === undefined ? setting : vary(setting, found.get(setting.leaf)?.effect === "fails");
+      if (typeof found.get(setting.leaf) === "object") return [];
+      const varied = vary === undefined ? setting : vary(setting, found.get(setting.leaf) === "fails");
       return varied === undefined || jsonEquals(varied.content, present.get(setting.leaf.path)) ? [] : [varied];
     });
     const effects = await prober.effectsOf(settings, "all");
@@ -75,7 +85,7 @@ async function tryValues(
       // Only the first failure is kept, and not even that if a content of another type has been accepted.
       if (effect === undefined && vary === otherContent && setting.mark !== undefined) found.delete(setting.leaf);
       if (typeof effect === "object" || (effect !== undefined && vary !== otherContent))
-        found.set(setting.leaf, { setting, effect });
+        found.set(setting.leaf, effect);
     }
   }
   return found;

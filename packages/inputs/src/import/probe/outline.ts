@@ -56,8 +56,10 @@ export class Baseline {
         if (isSame(old, now) || [old, now].every((lines) => isChecksum(object, field, lines))) return [];
         const again = this.repeated.get(object)?.get(field) ?? [];
         const [had, has] = [new Set(old), new Set(now)];
-        const isRandom =
-          now.length > 0 && !isSame(old, again) && again.every((line) => has.has(line) || !had.has(line));
+        // Two certificates of the same second share lines that a later one lacks.
+        const hasPem = old.some((line) => line.includes("-----BEGIN "));
+        const lasting = again.filter((line) => had.has(line) && !(hasPem && /^\s*[A-Za-z\d+/]+=*$/.test(line)));
+        const isRandom = now.length > 0 && !isSame(old, again) && lasting.every((line) => has.has(line));
         return [{ object, field, lines: now.filter((line) => !had.has(line)), isRandom }];
       });
       return before === undefined ? [{ object, field: "", lines: ["new"] }, ...fields] : fields;

@@ -39,7 +39,7 @@ export class Prober {
     ({ files: this.files, chart: this.chart, output: this.output, trial: this.trial, given: this.given } = version);
     this.baseline = new Baseline(this.output);
     this.switchedOff = subchartsOf(this.chart, this.given).flatMap(({ keys, isOn }) => (isOn ? [] : keys.join(".")));
-    this.templates = [...this.filesFor(this.given, false)].flatMap(([path, content]) =>
+    this.templates = [...this.filesFor(this.given)].flatMap(([path, content]) =>
       path.includes("/templates/") ? [content.toString().split("\n")] : [],
     );
   }
@@ -75,21 +75,17 @@ export class Prober {
     });
   }
 
-  /** By default, helm runs once, and without the chart's schemas and notes. */
-  render(
-    settings: readonly Setting[],
-    { isChecked = false, isOnce = true }: { isChecked?: boolean; isOnce?: boolean } = {},
-  ): ReturnType<Trial> {
+  /** Helm runs once, and without the chart's schemas and notes. */
+  render(settings: readonly Setting[]): ReturnType<Trial> {
     const values = this.valuesWith(settings);
-    return this.trial(this.filesFor(values, isChecked), { values, isOnce });
+    return this.trial(this.filesFor(values), { values, isOnce: true });
   }
 
-  filesFor(values: JsonObject, isChecked: boolean): ChartFiles {
+  filesFor(values: JsonObject): ChartFiles {
     const folders = unusedFolders(this.chart, values);
-    const key = [isChecked, ...folders].join();
+    const key = folders.join();
     const files =
-      this.#variants.get(key) ??
-      withoutRepeatedLibraries(withoutSubcharts(isChecked ? this.files : withoutChecks(this.files), folders));
+      this.#variants.get(key) ?? withoutRepeatedLibraries(withoutSubcharts(withoutChecks(this.files), folders));
     this.#variants.set(key, files);
     return files;
   }

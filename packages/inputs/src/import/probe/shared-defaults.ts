@@ -1,29 +1,30 @@
 /** Finds the credentials that would be the same in every instance, wherever the chart puts them. */
 import { groupBy } from "@slipway/objects/facts";
 import { encodeBase64, isHarmlessKey, isNameKey } from "@slipway/objects/secrets";
-import { warningAbout } from "../chart-advice.ts";
 import { trialRelease } from "../chart-trial.ts";
-import {
-  asksForForm,
-  isCredential,
-  isPlainSetting,
-  keyOf,
-  looksEncoded,
-  namesCredential,
-  notesOnSecrets,
-  passwordsIn,
-  takingRandomText,
-  type UsedValue,
-} from "./credentials.ts";
-import { isForOtherHost } from "./hosts.ts";
+import { isCredential, isPlainSetting, keyOf, namesCredential, passwordsIn } from "./credentials.ts";
 import { type Entry, entriesOf, placeOf } from "./outline.ts";
 import { type Prober, readingsOf } from "./prober.ts";
+import {
+  describeCopy,
+  describeSighting,
+  fieldsWith,
+  isLocal,
+  type Trace,
+  traceValues,
+  valuesAt,
+  warningWith,
+} from "./sightings.ts";
 import { isReference, isUnset, type Leaf, likeliest, scalarsOf } from "./value-paths.ts";
 
 const hashCall = /\b(?:sha\d+sum|bcrypt|htpasswd)\b/;
 
-/** @param isInUse whether instances may already run with these defaults */
-export async function warnOfSharedDefaults(prober: Prober, isInUse: boolean): Promise<string[]> {
+/** A value, with the text that the chart has for it. */
+interface UsedValue extends Trace {
+  readonly text: string;
+}
+
+export async function warnOfSharedDefaults(prober: Prober): Promise<string[]> {
   const entries = entriesOf(prober.baseline.outline).filter(
     ({ object }) => !object.startsWith("CustomResourceDefinition/"),
   );
@@ -31,59 +32,64 @@ export async function warnOfSharedDefaults(prober: Prober, isInUse: boolean): Pr
   const found = await findDefaults(prober, entries, constants);
   const builtIn = constants.map((entry) => withoutValues(entry, found)).filter((entry) => loginsIn(entry).length > 0);
   const credentials = found.filter(({ leaf, text, places }) => isCredential(leaf, places) || holdsCredential(text));
-  // Whatever keeps a copy of a password could no longer log in.
-  const copies = [
-    ...builtIn.flatMap(loginsIn),
-    ...found.flatMap(({ text }) =>
-      text
-        .split("\n")
-        .filter((line) => !isComment(line))
-        .flatMap(passwordsIn),
-    ),
-  ];
-  const plain = credentials.filter(
-    ({ leaf, text, places }) =>
-      !/\n|:\/\//.test(text.trim()) &&
-      typeof leaf.value !== "number" &&
-      !holdsCredential(text) &&
-      !looksEncoded(text) &&
-      !copies.includes(text) &&
-      !isForOtherHost(leaf, prober) &&
-      !asksForForm(prober.chart, leaf, places),
-  );
-  const accepted = await takingRandomText(
-    prober,
-    plain.map(({ leaf }) => leaf),
-  );
-  const passwords = plain.filter(({ leaf }) => accepted.includes(leaf));
-  const pathsOf = (some: readonly UsedValue[]): string[] => some.map(({ leaf }) => leaf.path);
-  const pairs = [...groupBy(credentials, ({ text }) => text).values()]
-    .filter((alike) => alike.length > 1 && alike.some((each) => passwords.includes(each)))
-    .map((alike) => ` These are equal now, and must stay so if they are one login: ${pathsOf(alike).join(", ")}.`);
-  const notes = notesOnSecrets(passwords).map((note) => ` ${note}`);
-  const caution = isInUse
-    ? " A running instance may have stored the default with its data, where a new value does not change it."
-    : "";
+  const others = found.filter((each) => !credentials.includes(each) && mayBeCredential(each));
+  const unset = prober.leaves.filter((leaf) => isUnset(leaf) && !isReference(leaf) && namesCredential(leaf.path));
+  const overrides = await traceValues(prober, credentials.length + others.length > 0 ? unset : []);
+  const describe = async (some: readonly UsedValue[]): Promise<string[]> => {
+    const lines = [...groupBy(some, ({ text }) => text)].map(async ([text, alike]) => [
+      ...describeText(text, alike, overrides, prober),
+      ...(await Promise.all(alike.map((each) => describeHashes(each, prober)))).flat(),
+    ]);
+    return (await Promise.all(lines)).flat();
+  };
   return [
-    ...warningAbout(
-      "it has default passwords",
-      pathsOf(passwords),
-      `Every instance would share them, so pass secret() for each.${[...notes, ...pairs].join("")}${caution}`,
-      Number.POSITIVE_INFINITY,
-    ),
-    ...warningAbout(
-      "every instance would share these credentials",
-      [...pathsOf(credentials.filter((each) => !passwords.includes(each))), ...builtIn.map(placeOf)],
-      "Random text may not work there, because each has a form of its own or must match something else, such as another system.",
-      Number.POSITIVE_INFINITY,
-    ),
-    ...warningAbout(
-      "its Secrets hold other defaults",
-      pathsOf(found.filter((each) => !credentials.includes(each) && mayBeCredential(each))),
-      "If one is a credential, give each instance its own.",
-      10,
-    ),
+    ...warningWith("it has default credentials, which are the same in every release", [
+      ...(await describe(credentials)),
+      ...builtIn.map((entry) => `${placeOf(entry)}, in a line that no value was seen to change`),
+    ]),
+    ...warningWith("its Secrets hold other defaults", await describe(others)),
   ];
+}
+
+/**
+ * The places of one default, which is never printed itself.
+ *
+ * @param holders the values that have it
+ * @param overrides unset values, which may take its place
+ */
+function describeText(
+  text: string,
+  holders: readonly UsedValue[],
+  overrides: readonly Trace[],
+  prober: Prober,
+): string[] {
+  const { outline } = prober.baseline;
+  const replacesText = (place: Entry): boolean => prober.replacedAt(place).some((old) => old.text === text);
+  const filled = entriesOf(outline).flatMap((entry) => {
+    const values = valuesAt(entry, holders, () => true);
+    return values.length === 0
+      ? []
+      : { place: placeOf(entry), values: [...values, ...valuesAt(entry, overrides, replacesText)] };
+  });
+  // A default such as "password", or the product's name, stands in many places by chance.
+  const isCommon = ["password", "secret", prober.chart.metadata.name].includes(text);
+  const copies = (isCommon ? [] : fieldsWith(text, outline))
+    .filter((entry) => !isLocal(entry) && !filled.some(({ place }) => place === placeOf(entry)))
+    .map((entry) => ({ place: placeOf(entry), values: [] }));
+  const unseen = holders.filter(({ places }) => places.length === 0).map(({ leaf }) => `the value ${leaf.path}`);
+  return [...filled.map(describeSighting), ...unseen, ...copies.map(describeCopy)];
+}
+
+/** A mark does not show in a hash, so such a value is tried alone. A salted hash differs anyway, and shows nothing. */
+async function describeHashes({ leaf, places }: UsedValue, prober: Prober): Promise<string[]> {
+  if (!prober.passedTo(hashCall)(leaf)) return [];
+  const result = await prober.render(prober.marked([leaf]));
+  const after = typeof result === "string" ? prober.baseline.outline : prober.baseline.outlineOf(result.objects);
+  const hashes = entriesOf(prober.baseline.outline)
+    .filter(({ object, field, lines }) => lines.join() !== after.get(object)?.get(field)?.join())
+    .filter((entry) => !prober.baseline.isRandom(entry) && !places.map(placeOf).includes(placeOf(entry)))
+    .map((entry) => describeSighting({ place: placeOf(entry), values: [leaf] }));
+  return [...hashes, `  a line of a template has both ${leaf.path} and a hash function`];
 }
 
 async function findDefaults(

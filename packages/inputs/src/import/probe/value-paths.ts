@@ -44,7 +44,7 @@ export function scalarsOf(value: JsonValue | undefined, steps: Steps = []): Leaf
   return typeof value === "string" || typeof value === "number" ? [leafAt(steps, value)] : [];
 }
 
-export function leafAt(steps: Steps, value: JsonValue | undefined): Leaf {
+function leafAt(steps: Steps, value: JsonValue | undefined): Leaf {
   const spell = (step: string | number, index: number): string =>
     typeof step === "number" || !/^[\w-]+$/.test(step) ? `[${JSON.stringify(step)}]` : index === 0 ? step : `.${step}`;
   return { steps, path: steps.map(spell).join(""), value };
@@ -66,18 +66,15 @@ export function withValue(
   return { ...(isJsonObject(given) && given), [step]: member };
 }
 
-/** From 0 to 1: how many words two names share. It only orders what is tried, or chooses among equals. */
-export function likeness(a: string, b: string): number {
-  return overlap(new Set(wordsOf(a)), new Set(wordsOf(b)));
-}
-
+/** From 0 to 1: how many words two names share. */
 function overlap(first: ReadonlySet<string>, second: ReadonlySet<string>): number {
   let shared = 0;
   for (const word of first) if (second.has(word)) shared += 1;
   return shared / (first.size + second.size - shared || 1);
 }
 
-export function likeliest(leaves: readonly Leaf[], name: string, count = 3): Leaf[] {
+/** The values whose paths most resemble a name. This only chooses what is tried. */
+export function likeliest(leaves: readonly Leaf[], name: string, count: number): Leaf[] {
   const words = new Set(wordsOf(name));
   return [
     ...new Map(
