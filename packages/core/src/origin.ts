@@ -72,13 +72,15 @@ function parseFrame(line: string): SourceLocation | undefined {
   return { file: pathOf(file), line: Number(number) };
 }
 
+/** A URL has a slash before the drive of a Windows path. */
 function pathOf(file: string): string {
-  return file.startsWith("file://") ? decodeURIComponent(file.slice("file://".length)) : file;
+  return file.startsWith("file://") ? decodeURIComponent(file.replace(/^file:\/\/(?:\/(?=[A-Za-z]:))?/, "")) : file;
 }
 
 /** Unknown in a bundled program, where library code cannot be distinguished from user code. */
 const ownFolder = /^(file:\/\/.*\/)[^/]*$/.exec(import.meta.url)?.[1];
 
 function isOfLibrary(file: string): boolean {
-  return file.includes("/node_modules/") || (ownFolder !== undefined && file.startsWith(pathOf(ownFolder)));
+  const path = file.replaceAll("\\", "/");
+  return path.includes("/node_modules/") || (ownFolder !== undefined && path.startsWith(pathOf(ownFolder)));
 }

@@ -5,8 +5,9 @@ import { fileURLToPath } from "node:url";
 import { SlipwayError } from "@slipway/objects";
 import { andMore } from "@slipway/objects/internal";
 import { shortPath } from "../short-path.ts";
+import { isInstalled } from "./find-file.ts";
 import { type Place, SourceProblem } from "./source-problem.ts";
-import { type Frame, parseFrames, withoutGeneratedNames } from "./stack.ts";
+import { type Frame, parseFrames, pathStart, withoutGeneratedNames } from "./stack.ts";
 
 /** Further frames are usually just recursion. */
 const MAX_FRAMES = 10;
@@ -75,7 +76,7 @@ function newCauses([first, ...causes]: readonly unknown[]): string[] {
 /** Returns the frames of the first error in the chain that came from user code, which a library may have wrapped. */
 function ownFrames(chain: readonly unknown[], callerFolder: string): Frame[] {
   const stacks = chain.map((error) => (error instanceof Error ? parseFrames(String(error.stack)) : []));
-  const isOwn = ({ file }: Frame): boolean => !isOfLibrary(file) && !file.startsWith(`${callerFolder}/`);
+  const isOwn = ({ file }: Frame): boolean => !isOfLibrary(file) && !isBelow(file, callerFolder);
   const stack = stacks.find(([top]) => top !== undefined && isOwn(top)) ?? stacks.find((frames) => frames.some(isOwn));
   return (stack ?? []).filter(isOwn);
 }
@@ -83,7 +84,7 @@ function ownFrames(chain: readonly unknown[], callerFolder: string): Frame[] {
 /** Node prepends `file:line`, the source line and carets to a syntax error's stack. */
 function placeOfSyntaxError(error: unknown): Place | undefined {
   const stack = error instanceof Error ? String(error.stack) : "";
-  const match = /^((?:file:\/\/)?\/[^\n]*):(\d+)\n[^\n]*\n( *)\^/.exec(stack);
+  const match = new RegExp(String.raw`^(${pathStart.source}[^\n]*):(\d+)\n[^\n]*\n( *)\^`).exec(stack);
   if (match === null) return undefined;
   const [, file = "", line, blanks = ""] = match;
   return { file: file.startsWith("file:") ? fileURLToPath(file) : file, line: Number(line), column: blanks.length + 1 };
@@ -95,8 +96,12 @@ const require = createRequire(import.meta.url);
 const libraries = [require.resolve("@slipway/objects"), require.resolve("@slipway/core")].map(dirname);
 
 function isOfLibrary(file: string): boolean {
-  if (file.includes("/node_modules/")) return true;
-  return [dirname(import.meta.dirname), ...libraries].some((folder) => file.startsWith(`${folder}/`));
+  if (isInstalled(file)) return true;
+  return [dirname(import.meta.dirname), ...libraries].some((folder) => isBelow(file, folder));
+}
+
+function isBelow(file: string, folder: string): boolean {
+  return ["/", "\\"].some((separator) => file.startsWith(folder + separator));
 }
 
 function formatPlace({ file, line, column }: Place, cwd: string): string {

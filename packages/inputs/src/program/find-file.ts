@@ -70,3 +70,8 @@ function readType(file: string): ModuleFormat | undefined {
     return undefined;
   }
 }
+
+/** Whether a file belongs to an installed package. */
+export function isInstalled(file: string): boolean {
+  return /[\\/]node_modules[\\/]/.test(file);
+}

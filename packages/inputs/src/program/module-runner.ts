@@ -5,7 +5,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { constants, runInThisContext, Script, type ScriptOptions } from "node:vm";
 import { suggest } from "@slipway/objects/check";
 import { CompilerSettingsReader } from "./compiler-settings.ts";
-import { findFile, formatOf, hasModuleSyntax, isTypeScript, type ModuleFormat } from "./find-file.ts";
+import { findFile, formatOf, hasModuleSyntax, isInstalled, isTypeScript, type ModuleFormat } from "./find-file.ts";
 import { namespaceOf, nativeNamespace } from "./interop.ts";
 import { findOwnLibrary, hasPackage } from "./libraries.ts";
 import { importerOf, type PathAliases } from "./path-aliases.ts";
@@ -296,16 +296,14 @@ function targetOf(file: string): Target {
   if (isTypeScript(file)) return { kind: "user", file };
   if (file.endsWith(".json") || file.endsWith(".node")) return { kind: "commonjs", file };
   if (!isModule(file)) return { kind: "commonjs", file };
-  return file.includes("/node_modules/")
-    ? { kind: "native", specifier: pathToFileURL(file).href }
-    : { kind: "user", file };
+  return isInstalled(file) ? { kind: "native", specifier: pathToFileURL(file).href } : { kind: "user", file };
 }
 
 /** Node detects a `.js` file's format from its syntax if no package.json declares it. */
 function isModule(file: string): boolean {
   if (!/\.[cm]?js$/.test(file)) return false;
   if (formatOf(file) === "module") return true;
-  return file.endsWith(".js") && !file.includes("/node_modules/") && hasModuleSyntax(file);
+  return file.endsWith(".js") && !isInstalled(file) && hasModuleSyntax(file);
 }
 
 function missingFile(specifier: string, from: UserModule): SourceProblem {

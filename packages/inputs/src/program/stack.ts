@@ -45,11 +45,18 @@ export function withoutGeneratedNames(message: string): string {
     .replace(/__vite_ssr_import_\d+__\./g, "");
 }
 
+/** The start of a file's URL or absolute path, which on Windows is a drive or a share. */
+export const pathStart: RegExp = /(?:file:\/\/|\/|[A-Za-z]:[\\/]|\\\\)/;
+
+const frameLine = new RegExp(
+  String.raw`^\s+at (?!.*\(eval at )(?:(.*?) \(|async )?(${pathStart.source}.*):(\d+):(\d+)\)?$`,
+);
+
 /** The frames of a stack that are in files. */
 export function parseFrames(stack: string): Frame[] {
   const frames: Frame[] = [];
   for (const text of stack.split("\n")) {
-    const match = /^\s+at (?!.*\(eval at )(?:(.*?) \()?((?:file:\/\/)?\/.*):(\d+):(\d+)\)?$/.exec(text);
+    const match = frameLine.exec(text);
     if (match === null) continue;
     const [, name = "", file = "", line, column] = match;
     frames.push({ name: cleanName(name), file: pathOf(file), line: Number(line), column: Number(column) });

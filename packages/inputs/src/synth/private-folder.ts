@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { basename, dirname, isAbsolute, join, relative, resolve, sep, win32 } from "node:path";
 import process from "node:process";
 import { beforeFatalSignal } from "./on-signal.ts";
 
@@ -26,7 +26,9 @@ export class PrivateFolder {
   }
 
   static create(cwd: string): PrivateFolder {
-    return new PrivateFolder(realpathSync(mkdtempSync(join(tmpdir(), "slipway-synth-"))), cwd);
+    const parent = parentFor(cwd, realpathSync(tmpdir()));
+    mkdirSync(parent, { recursive: true });
+    return new PrivateFolder(realpathSync(mkdtempSync(join(parent, "slipway-synth-"))), cwd);
   }
 
   /** Holds everything that the program has written. */
@@ -79,6 +81,12 @@ export class PrivateFolder {
     rmSync(this.root, { recursive: true, force: true, maxRetries: 3 }); // an app command may still be writing
     this.#stopListening?.();
   }
+}
+
+/** Where the private folder is made. No relative path leads to another drive of Windows, so a project there holds it itself. */
+export function parentFor(cwd: string, temporary: string): string {
+  const driveOf = (path: string): string => win32.parse(path).root.toLowerCase();
+  return driveOf(cwd) === driveOf(temporary) ? temporary : win32.join(cwd, ".slipway");
 }
 
 /** Whether `path` is `folder` or below it. Both are absolute. */
