@@ -25,6 +25,7 @@ const internal = [
   "dashboard",
   "deploy/internal",
   "deploy/download",
+  "deploy/invocation",
   "deploy/is-plan-text",
   "deploy/order",
   "deploy/engine",

@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { promisify } from "node:util";
+import { invocationOf } from "@slipway/deploy/invocation";
 import { findInstalled, findOwnLibrary } from "@slipway/inputs";
 import { SlipwayError } from "@slipway/objects";
 
@@ -80,9 +81,10 @@ function gitSource(folder: string): string | undefined {
 }
 
 async function packInto(project: string, folder: string): Promise<string> {
-  const args = ["pack", folder, "--ignore-scripts", "--silent", "--pack-destination", project];
+  const pack = ["pack", folder, "--ignore-scripts", "--silent", "--pack-destination", project];
   try {
-    const { stdout } = await promisify(execFile)("npm", args, { cwd: project });
+    const { file, args, ...options } = invocationOf("npm", pack, { env: process.env });
+    const { stdout } = await promisify(execFile)(file, args, { ...options, cwd: project });
     return `file:${stdout.trim().split("\n").at(-1)}`;
   } catch (cause) {
     const message =

@@ -5,6 +5,7 @@ import { byCodeUnit, formatJson, isJsonObject, type JsonObject, SlipwayError } f
 import { untilAborted } from "@slipway/objects/cluster";
 import { readYamlDocuments } from "@slipway/objects/yaml";
 import type { ExecPlugin } from "../client/kubeconfig.ts";
+import { invocationOf } from "./invocation.ts";
 import { inTurn } from "./login-turns.ts";
 import type { Environment } from "./proxy.ts";
 
@@ -85,11 +86,13 @@ async function ask(
   if (interactiveMode === "Always" && !interactive) throw fail("it wants to ask something, and there is no terminal.");
   const spec: JsonObject = { interactive, ...(cluster === undefined ? {} : { cluster }) };
   const info = formatJson({ kind: "ExecCredential", apiVersion, spec });
-  const child = spawn(command, args, {
-    stdio: [interactive ? "inherit" : "ignore", "pipe", "inherit"],
-    env: { ...env, KUBERNETES_EXEC_INFO: info },
-  });
   try {
+    const invocation = invocationOf(command, args, { env });
+    const child = spawn(invocation.file, invocation.args, {
+      stdio: [interactive ? "inherit" : "ignore", "pipe", "inherit"],
+      env: { ...env, KUBERNETES_EXEC_INFO: info },
+      windowsVerbatimArguments: invocation.windowsVerbatimArguments,
+    });
     const [output, [exitCode]] = await Promise.all([text(child.stdout), once(child, "close")]);
     if (exitCode !== 0) throw fail(`it ended with exit code ${exitCode}.`);
     const credentials = readCredentials(output, apiVersion);
