@@ -29,6 +29,7 @@ test("init writes a project and keeps what is there", async () => {
   await writeFile(join(folder, "main.ts"), "mine");
   expect(await run("init")).toContain("main.ts exists and is kept\n");
   expect((await readdir(folder)).sort()).toEqual([
+    ".gitattributes",
     ".gitignore",
     "imports",
     "main.test.mjs",
@@ -37,6 +38,7 @@ test("init writes a project and keeps what is there", async () => {
     "tsconfig.json",
   ]);
   expect(await readFile(join(folder, "main.ts"), "utf8")).toBe("mine");
+  expect(await readFile(join(folder, ".gitattributes"), "utf8")).toContain("\n* text=auto eol=lf\n");
 });
 
 test.for([

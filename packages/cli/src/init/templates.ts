@@ -86,5 +86,9 @@ export function projectFiles(core: string, command: string, template: Template):
     ...template.files(core, command),
     ["tsconfig.json", `${JSON.stringify({ compilerOptions, include }, undefined, 2)}\n`],
     [".gitignore", ignoredBy(template)],
+    [
+      ".gitattributes",
+      "# Generated files are compared byte for byte, so a checkout keeps LF on Windows too.\n* text=auto eol=lf\n",
+    ],
   ]);
 }

@@ -13,5 +13,7 @@ test("the code of a KindDefinition is shown as its hash and size", () => {
 });
 
 test("other line endings are named", () => {
-  expect(diff("a: 1\r\n", "a: 1\n")).toBe("--- a\n+++ a\n# Only the line endings differ.\n");
+  expect(diff("a: 1\r\n", "a: 1\n")).toBe(
+    '--- a\n+++ a\n# Only the line endings differ. If Git converts them, add "* text=auto eol=lf" to .gitattributes.\n',
+  );
 });

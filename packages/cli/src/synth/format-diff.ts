@@ -32,7 +32,7 @@ export function formatDiff(change: FolderChange, path: string): string {
   if ([change.before, change.after].some((text) => text?.includes("\0"))) return `${head}# It is a binary file.\n`;
   const withLf = (text: string | undefined): string | undefined => text?.replaceAll("\r\n", "\n");
   if (change.before !== change.after && withLf(change.before) === withLf(change.after))
-    return `${head}# Only the line endings differ.\n`;
+    return `${head}# Only the line endings differ. If Git converts them, add "* text=auto eol=lf" to .gitattributes.\n`;
   const texts = hideSecrets(hideCode(change.before ?? ""), hideCode(change.after ?? ""), path);
   if (texts === undefined) return `${head}# It holds a Secret and is not YAML, so it is not shown.\n`;
   const [before, after] = texts;
