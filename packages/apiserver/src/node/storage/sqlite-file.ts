@@ -4,6 +4,7 @@ import { SlipwayError } from "@slipway/objects";
 import type Database from "libsql";
 import { createPrivateFile } from "../files/write-file.ts";
 import { freeBytes, isFull } from "./disk-reserve.ts";
+import { howToGetSqlite } from "./sqlite-platforms.ts";
 
 /** The database schema. Older code must not open a file with a newer version. */
 export interface Schema {
@@ -255,10 +256,11 @@ export function loadSqlite(): typeof Database {
     return createRequire(import.meta.url)("libsql");
   } catch (error) {
     const [reason] = (error as Error).message.split("\n");
+    const platform = `${process.platform}-${process.arch}`;
     // biome-ignore lint/style/useErrorCause: the cause would be printed, with its stack of requiring files
     throw new SlipwayError(
-      `a control plane needs SQLite, but the package libsql cannot be loaded on ${process.platform}-${process.arch}: ` +
-        `${reason}. Install Slipway again on this machine, with its optional dependencies.`,
+      `a control plane needs SQLite, but the package libsql cannot be loaded on ${platform}: ` +
+        `${reason}. ${howToGetSqlite(platform)}`,
       { code: "STORAGE_FAILED" },
     );
   }
