@@ -97,6 +97,11 @@ test("every relative link in a document leads somewhere", () => {
   expect(broken).toEqual([]);
 });
 
+test("no document needs the symbolic links in examples/, which a clone on Windows lacks", () => {
+  const throughLink = /[\s`(=](?:\.+\/)*examples\/(?:platform|charts)\b/;
+  expect(documents().filter((each) => throughLink.test(readFileSync(join(repository, each), "utf8")))).toEqual([]);
+});
+
 test("every guide invokes the command as slipway", () => {
   const others = documents().filter(
     (document) =>
