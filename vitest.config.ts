@@ -21,7 +21,7 @@ const isolated = [
   "packages/core/src/node/yaml-library.test.ts",
   "packages/objects/src/cluster/follow-together.test.ts",
   "tests/kinds/simulation/*.test.ts",
-  "tests/kinds/soak.test.ts",
+  "tests/kinds/node/sandbox-soak.test.ts",
   "tests/kube-client/connection.test.ts",
 ];
 

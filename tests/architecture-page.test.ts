@@ -42,3 +42,11 @@ test("every file that SECURITY.md and NOTICE name exists", () => {
     ["", "packages/apiserver/src"].some((folder) => existsSync(join(repository, folder, path)));
   expect(paths.filter((path) => !exists(path))).toEqual([]);
 });
+
+test.for(["tests", "tests/kinds"])("the README of %s names each of its folders", (folder) => {
+  const text = readFileSync(join(repository, folder, "README.md"), "utf8");
+  const folders = readdirSync(join(repository, folder), { withFileTypes: true }).filter(
+    (each) => each.isDirectory() && each.name !== "node_modules",
+  );
+  expect(folders.map(({ name }) => name).filter((name) => !text.includes(`\`${name}\``))).toEqual([]);
+});

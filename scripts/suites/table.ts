@@ -32,7 +32,7 @@ const hundredHistories = (name: string, firstSeed: () => number): Row => ({
 const linkedHistories = (name: string, firstSeed: () => number): Row => ({
   ...hundredHistories(name, firstSeed),
   minutes: 6,
-  files: ["tests/kinds/releases/histories.test.ts"],
+  files: ["tests/kinds/release/linked/histories.test.ts"],
   args: [],
 });
 /** Only the long tier explores. A gate that draws new histories would fail for faults that its commit has not caused. */
@@ -67,7 +67,7 @@ const slowDropIn = ["packages/core/src/{order,node/load}.test.ts", "tests/cdk8s/
 const recordings = ["tests/replay/recordings.test.ts"];
 const synth = ["tests/cli/synth-*.test.ts"];
 const commands = ["tests/cli/*.test.ts", "tests/deploy/rules.test.ts"];
-const kinds = ["tests/kinds/**/*.test.ts", "tests/kinds/restores.slow.ts"];
+const kinds = ["tests/kinds/**/*.test.ts", "tests/kinds/instances/restores.slow.ts"];
 const charts = ["tests/charts/*.test.ts"];
 const storedData = ["tests/compat/data*.test.ts"];
 const linters = ["tests/house/{lint,published,unused}.test.ts"];
@@ -75,10 +75,10 @@ const linters = ["tests/house/{lint,published,unused}.test.ts"];
 const slowCommands = ["tests/cli/{history,import,kind-settings,leaving-helm,plan-sync}.test.ts"];
 /** A real server needs five times the CPU for these cases of kinds, so CI runs them on the embedded one. */
 const acceptance = [cluster("kinds"), cluster("kind-hooks", "kind-rollouts")];
-const embeddedAcceptance = ["tests/kinds/acceptance.slow.ts"];
+const embeddedAcceptance = ["tests/kinds/controller/acceptance.slow.ts"];
 /** These depend most on admission and the garbage collector, so CI runs them on a real server. */
 const deletions = cluster("protection", "unseen-deletion");
-const embeddedDeletions = ["tests/kinds/{protection,unseen-deletion}.test.ts"];
+const embeddedDeletions = ["tests/kinds/instances/deletion/{protection,unseen-deletion}.test.ts"];
 /** A real garbage collector takes up to 30 seconds to notice each test's CRD, so CI deletes and restores on the embedded server. */
 const slowAcceptance = [
   cluster("kind-actions", "kind-deletion", "kind-evidence"),
@@ -87,6 +87,7 @@ const slowAcceptance = [
 ];
 const launch = [...cluster("hooks", "sets"), "tests/compat/data-etcd.cluster.ts"];
 const clusters = ["tests/cli/clusters.slow.ts"];
+const schedulerModel = ["tests/kinds/scheduler/*.test.ts"];
 const plantedFaults = ["tests/kinds/simulation/planted.test.ts"];
 
 const quick: readonly Row[] = [
@@ -103,6 +104,7 @@ const quick: readonly Row[] = [
       ...[slowServer, slowDropIn, recordings, commands, kinds, charts, storedData, linters].flatMap(without),
     ],
   },
+  { name: "scheduler-sample", minutes: 0.5, files: schedulerModel },
 ];
 
 const ci: readonly Row[] = [
@@ -120,7 +122,7 @@ const ci: readonly Row[] = [
   ...[1, 2].map((part) => ({
     name: `kinds-${part}`,
     minutes: 6,
-    files: [...kinds, ...without([...embeddedDeletions, ...plantedFaults])],
+    files: [...kinds, ...without([...embeddedDeletions, ...plantedFaults, ...schedulerModel])],
     args: [`--shard=${part}/2`],
     needs: ["clients" as const],
   })),
@@ -332,7 +334,7 @@ const slow: readonly Row[] = [
       env: inFull,
       waits: true,
     },
-    { name: "sandbox", minutes: 15, files: ["tests/kinds/soak.test.ts"], env: inFull },
+    { name: "sandbox", minutes: 15, files: ["tests/kinds/node/sandbox-soak.test.ts"], env: inFull },
     { name: "planted-faults", minutes: 3, files: plantedFaults, env: inFull },
     ...Array.from({ length: 20 }, (_, index) => hundredHistories(`simulation-${index + 1}`, freshSeeds(index))),
     ...[0, 1, 2].map((index) => linkedHistories(`linked-simulation-${index + 1}`, freshSeeds(index))),
@@ -349,7 +351,7 @@ const slow: readonly Row[] = [
     {
       name: "cert-manager",
       minutes: 3,
-      files: ["tests/kinds/cert-manager.cluster.ts"],
+      files: ["tests/kinds/instances/status/cert-manager.cluster.ts"],
       ...onCluster,
       needs: ["only-loopback", ...onCluster.needs, "cert-manager"],
     },
@@ -362,7 +364,7 @@ const slow: readonly Row[] = [
       {
         name: "kinds-commands",
         minutes: 10,
-        files: ["tests/kinds/*.slow.ts", ...without([...kinds, ...embeddedAcceptance])],
+        files: ["tests/kinds/**/*.slow.ts", ...without([...kinds, ...embeddedAcceptance])],
         ...built,
       },
       {

@@ -4,7 +4,7 @@ import { buildKind } from "@slipway/kinds/build";
 import { type KindDefinition, previewKind } from "@slipway/kinds/controller";
 import { describe, expect, test, vi } from "vitest";
 import { formatIgnoredValues } from "../../packages/cli/src/kinds/format-ignored-values.ts";
-import { embedded, usePlatform } from "../kinds/sites.ts";
+import { embedded, usePlatform } from "../kinds/support/sites.ts";
 import { helm, useShopChart } from "./shop-chart.ts";
 
 describe.skipIf(helm === undefined)("a chart in a kind (needs helm)", { timeout: 120_000 }, () => {

@@ -1,7 +1,7 @@
 import { createRenderer } from "@slipway/kinds/sandbox";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { messageOf, patience } from "../kinds/platform.ts";
-import { embedded, usePlatform } from "../kinds/sites.ts";
+import { messageOf, patience } from "../kinds/support/platform.ts";
+import { embedded, usePlatform } from "../kinds/support/sites.ts";
 import { helm, useShopChart } from "./shop-chart.ts";
 
 const configMaps = { group: "", version: "v1", kind: "ConfigMap" };

@@ -3,7 +3,7 @@ import { buildKind } from "@slipway/kinds/build";
 import { undoKind } from "@slipway/kinds/operations";
 import { byCodeUnit, type GroupVersionKind, type KubeClient } from "@slipway/objects";
 import { expect, onTestFinished } from "vitest";
-import { kinds, type Live, messageOf, type Platform, patience } from "../kinds/platform.ts";
+import { kinds, type Live, messageOf, type Platform, patience } from "../kinds/support/platform.ts";
 import { streams } from "../support/dev-run.ts";
 import type { KindFolder } from "../support/kind-folder.ts";
 import { habits } from "./habits.ts";

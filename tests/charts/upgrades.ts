@@ -1,6 +1,6 @@
 import { byCodeUnit } from "@slipway/objects";
 import { describe, expect, test } from "vitest";
-import { kinds, messageOf, type Platform } from "../kinds/platform.ts";
+import { kinds, messageOf, type Platform } from "../kinds/support/platform.ts";
 import { kindFolder } from "../support/kind-folder.ts";
 import { helm } from "./shop-chart.ts";
 import { linesIn, upgradeScene } from "./upgrade-scene.ts";

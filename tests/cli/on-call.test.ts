@@ -5,7 +5,7 @@ import { buffer } from "node:stream/consumers";
 import { kindDefinitionKind } from "@slipway/kinds/controller";
 import type { JsonObject } from "@slipway/objects";
 import { expect, onTestFinished, test } from "vitest";
-import type { Live } from "../kinds/live.ts";
+import type { Live } from "../kinds/support/live.ts";
 import { configMap, kindCluster } from "./kind-cluster.ts";
 
 const { folder, client, front, run, order, valueIn } = await kindCluster();

@@ -1,6 +1,11 @@
-import { dryRunCases, pruneAfterHookCases, pruneOrderCases, repeatedHookCases } from "../kinds/change-order.ts";
-import { real, usePlatform } from "../kinds/sites.ts";
-import { unmanagedFieldCases } from "../kinds/unmanaged-fields.ts";
+import {
+  dryRunCases,
+  pruneAfterHookCases,
+  pruneOrderCases,
+  repeatedHookCases,
+} from "../kinds/instances/apply/change-order.ts";
+import { unmanagedFieldCases } from "../kinds/instances/apply/unmanaged-fields.ts";
+import { real, usePlatform } from "../kinds/support/sites.ts";
 
 const platform = usePlatform(real);
 dryRunCases(platform);

@@ -1,4 +1,4 @@
 import { describeUpgrades } from "../charts/upgrades.ts";
-import { real, usePlatform } from "../kinds/sites.ts";
+import { real, usePlatform } from "../kinds/support/sites.ts";
 
 describeUpgrades(usePlatform(real), { inFull: true });

@@ -1,4 +1,4 @@
-import { actionCases } from "../kinds/actions.ts";
-import { real, usePlatform } from "../kinds/sites.ts";
+import { actionCases } from "../kinds/instances/actions.ts";
+import { real, usePlatform } from "../kinds/support/sites.ts";
 
 actionCases(usePlatform(real));

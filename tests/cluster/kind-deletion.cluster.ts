@@ -1,4 +1,4 @@
-import { deleteHookCases } from "../kinds/delete-hooks.ts";
-import { real, usePlatform } from "../kinds/sites.ts";
+import { deleteHookCases } from "../kinds/instances/deletion/delete-hooks.ts";
+import { real, usePlatform } from "../kinds/support/sites.ts";
 
 deleteHookCases(usePlatform(real));

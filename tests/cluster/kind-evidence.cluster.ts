@@ -1,4 +1,4 @@
-import { evidenceCases } from "../kinds/evidence.ts";
-import { real, usePlatform } from "../kinds/sites.ts";
+import { evidenceCases } from "../kinds/release/failing-children.ts";
+import { real, usePlatform } from "../kinds/support/sites.ts";
 
 evidenceCases(usePlatform(real));

@@ -1,5 +1,5 @@
-import { holdCases, slowHoldCases } from "../kinds/holds.ts";
-import { real, usePlatform } from "../kinds/sites.ts";
+import { holdCases, slowHoldCases } from "../kinds/instances/unique-values.ts";
+import { real, usePlatform } from "../kinds/support/sites.ts";
 
 const platform = usePlatform(real);
 holdCases(platform);

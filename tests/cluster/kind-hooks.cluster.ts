@@ -1,4 +1,4 @@
-import { hookCases } from "../kinds/hooks.ts";
-import { real, usePlatform } from "../kinds/sites.ts";
+import { hookCases } from "../kinds/instances/hooks.ts";
+import { real, usePlatform } from "../kinds/support/sites.ts";
 
 hookCases(usePlatform(real));

@@ -1,6 +1,6 @@
-import { killCases } from "../kinds/kills.ts";
-import { real, usePlatform } from "../kinds/sites.ts";
-import { tenantCases } from "../kinds/tenants.ts";
+import { killCases } from "../kinds/controller/killed-between-writes.ts";
+import { tenantCases } from "../kinds/instances/faults-stay-contained.ts";
+import { real, usePlatform } from "../kinds/support/sites.ts";
 
 const platform = usePlatform(real);
 killCases(platform);

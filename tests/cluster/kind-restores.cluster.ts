@@ -1,4 +1,4 @@
-import { restoreCases } from "../kinds/restores.ts";
-import { real, usePlatform } from "../kinds/sites.ts";
+import { restoreCases } from "../kinds/instances/restores.ts";
+import { real, usePlatform } from "../kinds/support/sites.ts";
 
 restoreCases(usePlatform(real));

@@ -1,7 +1,7 @@
 import { describe } from "vitest";
-import { changeCases } from "../kinds/changes.ts";
-import { servedCodeCases } from "../kinds/served-code.ts";
-import { real, usePlatform } from "../kinds/sites.ts";
+import { servedCodeCases } from "../kinds/controller/dropped-rights.ts";
+import { changeCases } from "../kinds/release/schemas-and-revisions.ts";
+import { real, usePlatform } from "../kinds/support/sites.ts";
 
 const platform = usePlatform(real);
 changeCases(platform);

@@ -1,8 +1,8 @@
 /** OpenShift turns on the admission plugin that checks the rights of whoever sets an owner reference. */
 import { refOf } from "@slipway/objects/cluster";
 import { expect, test } from "vitest";
-import { patience } from "../kinds/platform.ts";
-import { realWith, usePlatform } from "../kinds/sites.ts";
+import { patience } from "../kinds/support/platform.ts";
+import { realWith, usePlatform } from "../kinds/support/sites.ts";
 
 const platform = usePlatform(realWith({ admissionPlugins: ["OwnerReferencesPermissionEnforcement"] }));
 

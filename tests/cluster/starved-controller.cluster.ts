@@ -4,8 +4,8 @@ import { rmdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { cgroupsOf, createCgroup, readHierarchies } from "../../testbed/src/node/cgroups.ts";
-import { stateOf } from "../kinds/platform.ts";
-import { real, usePlatform } from "../kinds/sites.ts";
+import { stateOf } from "../kinds/support/platform.ts";
+import { real, usePlatform } from "../kinds/support/sites.ts";
 
 const platform = usePlatform(real);
 const bin = join(import.meta.dirname, "../../packages/cli/dist/bin.js");

@@ -1,4 +1,4 @@
-import { real, usePlatform } from "../kinds/sites.ts";
-import { unseenDeletionCases } from "../kinds/unseen-deletion.ts";
+import { unseenDeletionCases } from "../kinds/instances/deletion/unseen-deletion.ts";
+import { real, usePlatform } from "../kinds/support/sites.ts";
 
 unseenDeletionCases(usePlatform(real));

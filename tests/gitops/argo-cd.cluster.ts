@@ -1,6 +1,6 @@
 import { describe, vi } from "vitest";
 import { attachArgoCd, hasOnlyLoopback, type RealCluster } from "../../testbed/src/index.ts";
-import type { Live } from "../kinds/live.ts";
+import type { Live } from "../kinds/support/live.ts";
 import { patience } from "./production.ts";
 import { gitOpsScenes } from "./scenes.ts";
 

@@ -6,7 +6,7 @@ import { connect } from "@slipway/deploy/node";
 import { conditionOf, textAt } from "@slipway/objects";
 import { expect, vi } from "vitest";
 import { type RealCluster, runProgram, serveGit, startRealCluster } from "../../testbed/src/index.ts";
-import type { Live } from "../kinds/live.ts";
+import type { Live } from "../kinds/support/live.ts";
 import { bin, Repository } from "./repository.ts";
 import type { Folder, Tool, Verdict } from "./tool.ts";
 

@@ -8,7 +8,7 @@ import {
   type ObjectRef,
   SlipwayError,
 } from "@slipway/objects";
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import type { Fleet } from "./fleet.ts";
 import type { Command } from "./history.ts";
 import type { KindName } from "./kinds.ts";

@@ -1,5 +1,5 @@
 /** What a cluster would store. Objects are replaced, and never changed in place. */
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import { Clock, startMs } from "./clock.ts";
 import type { History, Trouble } from "./history.ts";
 import type { Code, Codes, KindName } from "./kinds.ts";

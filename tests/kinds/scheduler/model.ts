@@ -13,7 +13,7 @@ import { type KindWrite, statusesOf } from "../../../packages/kinds/src/release/
 import { type RolloutInstance, rolloutInstanceOf } from "../../../packages/kinds/src/release/stored/instance.ts";
 import type { KindFacts } from "../../../packages/kinds/src/release/stored/kind.ts";
 import { assignmentOf } from "../../../packages/kinds/src/release/stored/revisions.ts";
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import type { KindInput, Leader, Write } from "./seam.ts";
 import { publishedOf } from "./view.ts";
 

@@ -1,5 +1,5 @@
 /** Writes definitions as a sync from Git does. */
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import type { Fleet } from "./fleet.ts";
 import type { Commit } from "./history.ts";
 import {

@@ -6,7 +6,7 @@ import type { ReconcileOutcome } from "../../../packages/kinds/src/definition/ou
 import type { RevisionChange } from "../../../packages/kinds/src/record/revision-change.ts";
 import type { VerificationRequest } from "../../../packages/kinds/src/record/verifications.ts";
 import type { Effects } from "../../../packages/kinds/src/release/stored/kind.ts";
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 
 export interface StoredKind {
   readonly name: string;

@@ -2,7 +2,7 @@
 import { formatTime, jsonEquals } from "@slipway/objects";
 import { conditionsFor } from "../../../packages/kinds/src/instances/conditions.ts";
 import type { Effects } from "../../../packages/kinds/src/release/stored/kind.ts";
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import type { Fleet, Member, Watcher } from "./fleet.ts";
 import type { Timing } from "./history.ts";
 import {

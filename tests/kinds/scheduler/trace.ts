@@ -1,4 +1,4 @@
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import type { Fleet, Watcher } from "./fleet.ts";
 import { conditionOf, is, runs, says, stableOf } from "./view.ts";
 

@@ -1,6 +1,6 @@
 /** What tenants and operators can see. The judge reads objects only through these. */
 import type { Condition } from "@slipway/objects";
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import type { Fleet, Member, Tree } from "./fleet.ts";
 import { type Codes, fails, kindNames, revisionOf } from "./kinds.ts";
 

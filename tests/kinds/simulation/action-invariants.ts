@@ -1,6 +1,6 @@
 /** A request runs once, alone, to its end, and only for the instance to which it was made. */
 
-import { type Live, stateOf } from "../live.ts";
+import { type Live, stateOf } from "../support/live.ts";
 import { isOfAction } from "./hooks.ts";
 import { withdrawnOf } from "./moves.ts";
 import { controllerOf, isGoing, isHeld, keyOf } from "./objects.ts";

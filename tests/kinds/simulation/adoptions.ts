@@ -1,7 +1,7 @@
 /** Objects that run before their instance is ordered. */
 
 import { refOf } from "@slipway/objects/cluster";
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import { childrenOf } from "./children.ts";
 import { consentMark, isLegacy, keyOf, type Place } from "./objects.ts";
 import { tenantKinds, type World } from "./world.ts";

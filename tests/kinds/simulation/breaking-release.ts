@@ -1,5 +1,5 @@
 /** The last step of a drawn history: whatever has happened before, a revision that breaks every App may take only one down. */
-import { stateOf } from "../live.ts";
+import { stateOf } from "../support/live.ts";
 import { comeToRest, restartAtRest } from "./rest.ts";
 import { step } from "./steps.ts";
 import { order } from "./tenant.ts";

@@ -1,6 +1,6 @@
 /** What must hold in a history with stages and maintenance windows. Both kinds have the same two stages. */
 
-import { type Live, stateOf } from "../live.ts";
+import { type Live, stateOf } from "../support/live.ts";
 import type { Move } from "./moves.ts";
 import { keyOf } from "./objects.ts";
 import type { World } from "./world.ts";

@@ -1,5 +1,5 @@
 /** The steps of a history with stages and maintenance windows, in which tenants disturb the waves. */
-import { type Live, messageOf, stateOf } from "../live.ts";
+import { type Live, messageOf, stateOf } from "../support/live.ts";
 import { stageOf } from "./calendar-invariants.ts";
 import { comeToRest } from "./rest.ts";
 import { step } from "./steps.ts";

@@ -1,6 +1,6 @@
 /** A deletion takes all that the instance owns and nothing else, and orphaning takes nothing. */
 
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import { controllerOf, isHeld, nameOf } from "./objects.ts";
 import { tenantKinds, type World } from "./world.ts";
 

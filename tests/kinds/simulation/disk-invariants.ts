@@ -1,6 +1,6 @@
 /** Judges a disk as its container sees it: which claim has the file at a path, and which replicas keep their claims. */
 
-import { type Live, messageOf, stateOf } from "../live.ts";
+import { type Live, messageOf, stateOf } from "../support/live.ts";
 import { childrenOfVault, silentRelease } from "./children.ts";
 import { type Disk, diskNameOf, diskOf, layouts } from "./disks.ts";
 import { type Move, withdrawnOf } from "./moves.ts";

@@ -1,5 +1,5 @@
 /** The platform team drops a right or a status field that running code still has, by a command or by a sync. */
-import { type Live, messageOf, stateOf } from "../live.ts";
+import { type Live, messageOf, stateOf } from "../support/live.ts";
 import { definitionOf, type Publication, roles } from "./kind.ts";
 import { nameOf } from "./objects.ts";
 import { comeToRest, restartAtRest } from "./rest.ts";

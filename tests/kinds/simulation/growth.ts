@@ -1,6 +1,6 @@
 /** Tenants change the sizes of their stores. A store gets its claim only here, so other histories do not pay for one. */
 
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import { claimOf, vaultStoreOf } from "./children.ts";
 import { keyOf, type Place } from "./objects.ts";
 import { edit } from "./tenant.ts";

@@ -4,7 +4,7 @@ import { kindsNamespace } from "@slipway/kinds/controller";
 import type { JsonObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { backUp, restore } from "../../support/restore.ts";
-import { type Live, messageOf, stateOf } from "../live.ts";
+import { type Live, messageOf, stateOf } from "../support/live.ts";
 import { kinds, objectsOfRouted } from "./kind.ts";
 import { keyOf } from "./objects.ts";
 import type { Random } from "./random.ts";

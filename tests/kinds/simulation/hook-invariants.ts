@@ -1,6 +1,6 @@
 /** No hook is skipped, and none that has succeeded is repeated. */
 
-import { type Live, stateOf } from "../live.ts";
+import { type Live, stateOf } from "../support/live.ts";
 import { containerOf, events } from "./hooks.ts";
 import { isHeld, keyOf } from "./objects.ts";
 import type { World } from "./world.ts";

@@ -1,5 +1,5 @@
 /** In a history with hooks, the App has one for each event. */
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 
 export const events = {
   prepare: "pre-install,pre-upgrade",

@@ -1,7 +1,7 @@
 /** What must hold after every write. */
 
 import { objectsAt } from "@slipway/objects";
-import { type Live, messageOf, stateOf } from "../live.ts";
+import { type Live, messageOf, stateOf } from "../support/live.ts";
 import { runsActions } from "./action-invariants.ts";
 import { keepsCalendar } from "./calendar-invariants.ts";
 import { vaultStoreOf } from "./children.ts";

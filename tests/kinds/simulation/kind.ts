@@ -1,7 +1,7 @@
 /** The definitions of the simulated kind App, and of the Vault that it nests. */
 import { kindDefinitionKind } from "@slipway/kinds/controller";
 import type { JsonObject } from "@slipway/objects";
-import { kinds as builtIn, type Live } from "../live.ts";
+import { kinds as builtIn, type Live } from "../support/live.ts";
 import { defaultPort } from "./children.ts";
 
 export const kinds = {

@@ -4,7 +4,7 @@ import { refOf } from "@slipway/objects/cluster";
 import { GarbageCollector } from "../../../packages/apiserver/src/controllers/garbage-collector.ts";
 import { runQuotaController } from "../../../packages/apiserver/src/controllers/quotas.ts";
 import { protectionControllers } from "../../../packages/apiserver/src/controllers/storage-protection.ts";
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import { brokenImage, shortLivedImage } from "./children.ts";
 import { isDisk } from "./disk-invariants.ts";
 import { isOfAction } from "./hooks.ts";

@@ -1,6 +1,6 @@
 /** At rest, a rollout has ended or says why not, and each App that lacks its revision has a cause of its own. */
 
-import { type Live, messageOf, stateOf } from "../live.ts";
+import { type Live, messageOf, stateOf } from "../support/live.ts";
 import { isClosed, lacksApproval, stageOf } from "./calendar-invariants.ts";
 import { withdrawnOf } from "./moves.ts";
 import { isPaused, keyOf, nameOf } from "./objects.ts";

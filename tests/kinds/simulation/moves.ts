@@ -1,7 +1,7 @@
 /** Follows which instance gets which revision, and what becomes of it. The invariants of rollouts are about these facts. */
 
 import { conditionOf } from "@slipway/objects";
-import { type Live, stateOf } from "../live.ts";
+import { type Live, stateOf } from "../support/live.ts";
 import { type Config, renderedBy } from "./children.ts";
 import { isGoing, isPaused, keyOf } from "./objects.ts";
 import type { World } from "./world.ts";

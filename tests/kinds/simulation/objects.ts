@@ -1,5 +1,5 @@
 /** What the checks and the steps ask about an object. */
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 
 export type Place = { readonly namespace?: string | undefined; readonly name?: string | undefined };
 

@@ -1,5 +1,5 @@
 /** One commit adds a field to the Vault, and has the App set it. GitOps publishes the two definitions in any order. */
-import { messageOf, stateOf } from "../live.ts";
+import { messageOf, stateOf } from "../support/live.ts";
 import { definitionOf, vaultDefinitionOf } from "./kind.ts";
 import { step } from "./steps.ts";
 import { edit } from "./tenant.ts";

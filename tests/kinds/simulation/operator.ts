@@ -2,7 +2,7 @@
 import { type KindDefinition, pauseRollout, previewKind, resumeRollout, undoRollout } from "@slipway/kinds/controller";
 import { approveKind } from "@slipway/kinds/operations";
 import { conditionOf, SlipwayError } from "@slipway/objects";
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import { keyOf } from "./objects.ts";
 import { createRenderer } from "./renderer.ts";
 import type { World } from "./world.ts";

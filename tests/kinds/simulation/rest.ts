@@ -2,7 +2,7 @@
 
 import { kindsNamespace } from "@slipway/kinds/controller";
 import { conditionOf } from "@slipway/objects";
-import { type Live, messageOf, stateOf } from "../live.ts";
+import { type Live, messageOf, stateOf } from "../support/live.ts";
 import { checkActionsAtRest } from "./action-invariants.ts";
 import { brokenImage, childrenOf, childrenOfVault, defaultPort, flawOf, silentRelease } from "./children.ts";
 import { checkOwnersAtRest } from "./deletion-invariants.ts";

@@ -3,7 +3,7 @@
 import { kindsNamespace } from "@slipway/kinds/controller";
 import { refOf } from "@slipway/objects/cluster";
 import { backUp, type RestoreOptions, restore } from "../../support/restore.ts";
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import { kinds } from "./kind.ts";
 import { isPaused, keyOf } from "./objects.ts";
 import { comeToRest } from "./rest.ts";

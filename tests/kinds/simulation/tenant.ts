@@ -1,7 +1,7 @@
 /** What tenants write. The world keeps their specs, so that instances are not judged by what a watch says about them. */
 
 import { refOf } from "@slipway/objects/cluster";
-import { type Live, stateOf } from "../live.ts";
+import { type Live, stateOf } from "../support/live.ts";
 import { type Spec, storeOf, vaultStoreOf } from "./children.ts";
 import { diskNameOf } from "./disks.ts";
 import { kinds } from "./kind.ts";

@@ -1,6 +1,6 @@
 /** What must hold for an App and the Vault that it nests. The two kinds get the field `tier` in one release. */
 
-import { type Live, stateOf } from "../live.ts";
+import { type Live, stateOf } from "../support/live.ts";
 import { isPaused } from "./objects.ts";
 import type { World } from "./world.ts";
 

@@ -1,5 +1,5 @@
 /** What a tenant or an operator can rely on. The world shows every object through this, so no check can read more. */
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 
 const pick = (from: Live | undefined, ...names: string[]) =>
   from && Object.fromEntries(names.map((name) => [name, from[name]]));

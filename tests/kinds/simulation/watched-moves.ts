@@ -1,6 +1,6 @@
 /** The moves of Apps for which a rollout has to answer, and those that prove its revision. */
 import { conditionOf } from "@slipway/objects";
-import { type Live, stateOf } from "../live.ts";
+import { type Live, stateOf } from "../support/live.ts";
 import { type Move, withdrawnOf } from "./moves.ts";
 import type { World } from "./world.ts";
 

@@ -1,7 +1,7 @@
 /** What must hold while a revision of App spreads. A wave shows only in the instances that move. */
 
 import { conditionOf } from "@slipway/objects";
-import { type Live, stateOf } from "../live.ts";
+import { type Live, stateOf } from "../support/live.ts";
 import { maxWave } from "./kind.ts";
 import { type Move, withdrawnOf } from "./moves.ts";
 import { nameOf } from "./objects.ts";

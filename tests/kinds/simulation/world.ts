@@ -4,7 +4,7 @@ import { controllerObjects } from "@slipway/kinds/controller";
 import type { GroupVersionKind, KubeClient } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { startTestCluster, type TestCluster } from "../../../packages/apiserver/src/testing/testing.ts";
-import type { Live } from "../live.ts";
+import type { Live } from "../support/live.ts";
 import type { Spec } from "./children.ts";
 import { Disks } from "./disk-invariants.ts";
 import { FaultyController } from "./faults.ts";

@@ -1,4 +1,4 @@
-import type { Live } from "../../live.ts";
+import type { Live } from "../../support/live.ts";
 import type { Fleet, Member, Tree } from "../fleet.ts";
 import { changesOf, isFaulty, type KindName } from "../kinds.ts";
 import {

@@ -1,4 +1,0 @@
-import { slowHoldCases } from "./holds.ts";
-import { embedded, usePlatform } from "./sites.ts";
-
-slowHoldCases(usePlatform(embedded));

@@ -1,0 +1,4 @@
+import { embedded, usePlatform } from "../../support/sites.ts";
+import { unseenDeletionCases } from "./unseen-deletion.ts";
+
+unseenDeletionCases(usePlatform(embedded));

@@ -1,4 +1,0 @@
-import { restoreCases } from "./restores.ts";
-import { embedded, usePlatform } from "./sites.ts";
-
-restoreCases(usePlatform(embedded));

@@ -1,4 +1,0 @@
-import { servedCodeCases } from "./served-code.ts";
-import { embedded, usePlatform } from "./sites.ts";
-
-servedCodeCases(usePlatform(embedded));

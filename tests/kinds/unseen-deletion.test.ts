@@ -1,4 +1,0 @@
-import { embedded, usePlatform } from "./sites.ts";
-import { unseenDeletionCases } from "./unseen-deletion.ts";
-
-unseenDeletionCases(usePlatform(embedded));
