@@ -1,6 +1,5 @@
 import type {
   Alias,
-  CST,
   Document,
   ErrorCode,
   ParsedNode,
@@ -24,6 +23,7 @@ import type { YamlLibrary } from "./yaml-library.ts";
 import { nestsFarBeyond } from "./yaml-nesting.ts";
 import { resolvePlainScalar, resolveTaggedScalar, type YamlScalar } from "./yaml-scalar.ts";
 import { readSimpleYaml } from "./yaml-simple.ts";
+import { MAX_PROBLEMS, parseDocuments, withKubectlSyntax } from "./yaml-syntax.ts";
 
 export interface YamlReadOptions {
   /** Names the text in errors, usually by its file name. */
@@ -51,9 +51,6 @@ export interface YamlDocument {
   /** Likely mistakes that kubectl accepts silently, with their positions. */
   readonly warnings: readonly string[];
 }
-
-/** More than this are counted and not shown. */
-const MAX_PROBLEMS = 100;
 
 /**
  * Implements the `YamlReader` method of the same name. Scalars are resolved by {@link resolvePlainScalar}. @see
@@ -188,22 +185,6 @@ const parseOptions = {
   logLevel: "silent",
 } as const satisfies ParseOptions & SchemaOptions & { logLevel: string };
 
-/** Parses documents, stopping early once there are too many errors to report. */
-function parseDocuments(text: string, library: YamlLibrary): readonly Document.Parsed[] {
-  const { Composer, Parser } = library;
-  if (Composer === undefined || Parser === undefined) return library.parseAllDocuments(text, parseOptions);
-  const tokens = new Parser().parse(text);
-  function* untilHopeless(): Generator<CST.Token> {
-    let errors = 0;
-    for (const token of tokens) {
-      yield token;
-      if (token.type === "error") errors += 1;
-      if (errors > MAX_PROBLEMS) return;
-    }
-  }
-  return [...new Composer<ParsedNode>(parseOptions).compose(untilHopeless())];
-}
-
 /** Whether more than `limit` lists, mappings or scalars may be in the text. */
 function hasMore(text: string, limit: number): boolean {
   if (text.length <= limit) return false;
@@ -298,9 +279,9 @@ class ChunkReader {
       this.#problem(0, "it nests too deep. Make it flatter.");
       return [];
     }
-    const [document, ...others] = parseDocuments(this.#source, this.#yaml);
-    const all = document === undefined ? [] : [document, ...others];
-    const errors = [...findSyntaxErrors(all, (offset) => this.#isHidden(offset), this.#yaml)];
+    const documents = parseDocuments(this.#source, this.#yaml, parseOptions);
+    const [document, ...others] = documents;
+    const errors = this.#syntaxErrors(documents);
     const explained = new Set<number>();
     for (const offset of errors.length > 0 ? this.#noBreakSpaces.values() : []) {
       this.#problem(offset, NO_BREAK_SPACE);
@@ -324,9 +305,25 @@ class ChunkReader {
     return value === null ? [] : [{ value, offset: this.#start + contents.range[0], warnings: this.#warnings }];
   }
 
+  /**
+   * A quote or bracket that is never closed swallows the lines after it, so its errors show up far away. The strict lexer
+   * ends it where its indentation ends. If that makes the first error vanish, the strict errors name the cause.
+   */
+  #syntaxErrors(documents: readonly Document.Parsed[]): readonly SourceProblem[] {
+    const isHidden = (offset: number): boolean => this.#isHidden(offset);
+    const errors = [...findSyntaxErrors(documents, isHidden, this.#yaml)];
+    const [first] = errors;
+    if (first === undefined || !/["'[{]/.test(this.#source.slice(0, first.offset))) return errors;
+    const strict = this.#library();
+    if (nestsFarBeyond(this.#source, this.#maxDepth, strict)) return errors;
+    const causes = [...findSyntaxErrors(parseDocuments(this.#source, strict, parseOptions), isHidden, strict)];
+    const remains = causes.some(({ offset, message }) => offset === first.offset && message === first.message);
+    return remains || causes.length === 0 ? errors : causes;
+  }
+
   /** Loaded lazily, because most input takes the fast path. */
   get #yaml(): YamlLibrary {
-    this.#loaded ??= this.#library();
+    this.#loaded ??= withKubectlSyntax(this.#library());
     return this.#loaded;
   }
 

@@ -1,5 +1,7 @@
-import { isMap, isNode, isScalar, isSeq, type Node, parseAllDocuments, parseDocument, type Scalar } from "yaml";
+import * as library from "yaml";
+import { isMap, isNode, isScalar, isSeq, type Node, parseDocument, type Scalar } from "yaml";
 import { SourceText } from "../util/source-text.ts";
+import { parseDocuments, withKubectlSyntax } from "./yaml-syntax.ts";
 
 export interface FieldAddress {
   /** The line on which the document starts. */
@@ -17,7 +19,9 @@ export function createFieldLocator(
   text: string,
 ): (address: FieldAddress) => { readonly line: number; readonly column: number } {
   const source = new SourceText(text);
-  const roots = parseAllDocuments(text, { logLevel: "silent" }).flatMap(({ contents }) => contents ?? []);
+  const roots = parseDocuments(text, withKubectlSyntax(library))
+    .flatMap(({ contents }) => contents ?? [])
+    .filter((root) => !isScalar(root) || root.value !== null); // the readers skip empty documents
   const lines = roots.map((root) => source.position(startOf(root)).line);
   const opened = new Map<Node, readonly Node[]>();
   return ({ line, item, field, offset }) => {

@@ -4,6 +4,7 @@ import { SlipwayError } from "../meta/errors.ts";
 import { SourceText } from "../util/source-text.ts";
 import { readYamlDocuments, type YamlReadOptions } from "./yaml-documents.ts";
 import type { YamlLibrary } from "./yaml-library.ts";
+import { parseDocuments, withKubectlSyntax } from "./yaml-syntax.ts";
 
 /** An object read from a manifest file. */
 export interface Manifest {
@@ -109,7 +110,7 @@ function describeType(value: JsonValue): string {
 function describe({ path, problem }: Fault, text: string, line: number, yaml: YamlLibrary): string {
   const content = text.replace(/^\ufeff/, "");
   const start = content.split("\n", line - 1).reduce((sum, { length }) => sum + length + 1, 0);
-  const [document] = yaml.parseAllDocuments(content.slice(start).split(/^---/m, 1)[0] ?? "", { logLevel: "silent" });
+  const [document] = parseDocuments(content.slice(start).split(/^---/m, 1)[0] ?? "", withKubectlSyntax(yaml));
   for (let length = path.length; length > 0; length -= 1) {
     const node = document?.getIn(path.slice(0, length), true);
     if (!yaml.isNode(node) || !node.range) continue;

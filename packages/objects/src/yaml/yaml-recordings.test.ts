@@ -23,7 +23,6 @@ const recorded: Readonly<Record<"values" | "keys" | "documents", Answers>> = JSO
 
 const header = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
 
-const NOT_YAML_1_2 = "YAML 1.1, and not YAML 1.2: the parser refuses it";
 const AMBIGUOUS = "kubectl reads it as what the writer can hardly have meant";
 
 /** What kubectl reads and we refuse. */
@@ -31,22 +30,12 @@ const refusedByUs: ReadonlyMap<string, string> = new Map([
   ["{a:}", AMBIGUOUS],
   ["[a:]", AMBIGUOUS],
   ["[!x, a]", AMBIGUOUS],
-  ["[-]", NOT_YAML_1_2],
-  ["{a: -}", NOT_YAML_1_2],
-  ["'a'# b", NOT_YAML_1_2],
-  ["[a]# b", NOT_YAML_1_2],
-  ["a: |# c\n  x\n", NOT_YAML_1_2],
   ["'a\u0085b'", "a line break to kubectl that looks like a blank"],
   ["'a\u2028 b'", "a line break to kubectl that looks like a blank"],
   ["'a \u2028b'", "a line break to kubectl that looks like a blank"],
   ["a\u2028b", "kubectl drops what follows the line break"],
   ["a: |2\n  x\n    \nb: 1\n", "the parser loses blanks there"],
-  ["a: 'x\ny'\n", NOT_YAML_1_2],
   ['a: "x\\\n\n  y"\n', "the parser folds it otherwise"],
-  ["a: {b: 1,\nc: 2}\n", NOT_YAML_1_2],
-  ["a: [\n1,\n2\n]\n", NOT_YAML_1_2],
-  ["a: [1\n, 2]\n", NOT_YAML_1_2],
-  ["a: [a,\n\tb]\n", NOT_YAML_1_2],
   ["a: 1\na: 2\n", "kubectl drops the first"],
   ["a: {b: 1, b: 2}\n", "kubectl drops the first"],
   ["a: {1: x, '1': y}\n", "kubectl drops the first"],

@@ -49,6 +49,22 @@ const refused = new Map(
   }).flatMap(([message, ids]) => ids.split(" ").map((id): [string, string] => [id, message])),
 );
 
+/** What is no YAML and is read all the same, with the values that sigs.k8s.io/yaml 1.6.0 gives to kubectl. */
+const tolerated: Readonly<Record<string, JsonValue>> = {
+  "9C9N": { flow: ["a", "b", "c"] },
+  "9JBA": ["a", "b", "c"],
+  CVW2: ["a", "b", "c"],
+  "DK95-1": { foo: "bar baz" },
+  G5U8: [["-", "-"]],
+  HRE5: { double: "quoted ' scalar" },
+  QB6E: { quoted: "a b c" },
+  SU5Z: { key: "value" },
+  "VJP3-0": { k: { k: "v" } }, // kubectl refuses a line break before the colon, at any indentation
+  X4QW: { block: "scalar\n" },
+  "Y79Y-3": [["foo", "foo"]],
+  YJV2: ["-"],
+};
+
 const documentsOf = ({ yaml }: Case): JsonValue[] => readYamlDocuments(yaml, { source: "f" }).map(({ value }) => value);
 
 test("it is there, and every exception is one of it", () => {
@@ -56,9 +72,10 @@ test("it is there, and every exception is one of it", () => {
   expect([...refused.keys()].filter((id) => !cases.some((each) => each.id === id))).toEqual([]);
 });
 
-describe("what is no YAML is refused", () => {
+describe("what is no YAML is refused, or has the value that kubectl reads", () => {
   test.for(cases.filter(({ fail }) => fail === true))("$id $name", (each) => {
-    expect(() => documentsOf(each)).toThrow(expect.objectContaining({ code: "INVALID_YAML" }));
+    if (each.id in tolerated) expect(documentsOf(each)).toEqual([tolerated[each.id]]);
+    else expect(() => documentsOf(each)).toThrow(expect.objectContaining({ code: "INVALID_YAML" }));
   });
 });
 

@@ -1,0 +1,95 @@
+/** Makes the `yaml` package, which keeps to YAML 1.2, accept the looser syntax that kubectl reads. */
+import type { CST, Document, DocumentOptions, ParsedNode, ParseOptions, SchemaOptions } from "yaml";
+import type { YamlLibrary } from "./yaml-library.ts";
+
+/** Errors beyond this number are counted and not shown, so parsing may stop there. */
+export const MAX_PROBLEMS = 100;
+
+type Step = Generator<string, unknown>;
+
+/** The private members of the package's lexer that we rely on. It has no option for this, and its version is exact. */
+interface LexerInternals {
+  /** How far the next line must be indented to continue the current value. */
+  indentNext: number;
+  /** How many brackets are open. */
+  readonly flowLevel: number;
+  charAt(ahead: number): string | undefined;
+  parseQuotedScalar(): Step;
+  parseFlowCollection(): Step;
+}
+
+const loosened: WeakMap<YamlLibrary, YamlLibrary> = new WeakMap();
+
+/**
+ * Returns the library with a lexer that follows kubectl: quotes and brackets last until they are closed, however their
+ * lines are indented, `\'` is an apostrophe, and the dash in `[-f, -]` is text. All offsets stay those of the source.
+ */
+export function withKubectlSyntax(library: YamlLibrary): YamlLibrary {
+  const known = loosened.get(library);
+  if (known !== undefined) return known;
+  class LooseLexer extends (library.Lexer as unknown as new () => LexerInternals) {
+    override parseQuotedScalar(): Step {
+      return atAnyIndentation(this, withPlainApostrophes(super.parseQuotedScalar()));
+    }
+    override parseFlowCollection(): Step {
+      return atAnyIndentation(this, super.parseFlowCollection());
+    }
+    /** The lexer looks at a character only to choose the type of a token, so a letter here makes the dash a scalar. */
+    override charAt(ahead: number): string | undefined {
+      const character = super.charAt(ahead);
+      const isText = character === "-" && this.flowLevel > 0 && /[,\]}]/.test(super.charAt(ahead + 1) ?? "");
+      return isText ? "a" : character;
+    }
+  }
+  const loose = { ...library, Lexer: LooseLexer as unknown as YamlLibrary["Lexer"] };
+  loosened.set(library, loose);
+  return loose;
+}
+
+function* atAnyIndentation(lexer: LexerInternals, step: Step): Step {
+  const { indentNext } = lexer;
+  lexer.indentNext = 0;
+  const next = yield* step;
+  lexer.indentNext = indentNext;
+  return next;
+}
+
+/** Blanks after the closing quote make up for the backslashes that are removed. */
+function* withPlainApostrophes(step: Step): Step {
+  for (;;) {
+    const { done, value } = step.next();
+    if (done === true) return value;
+    const hasEscape = value.startsWith('"') && value.includes("\\'");
+    const quoted = hasEscape ? value.replace(/\\./gs, (pair) => (pair === "\\'" ? "'" : pair)) : value;
+    yield quoted;
+    if (quoted.length < value.length) yield " ".repeat(value.length - quoted.length);
+  }
+}
+
+/** kubectl needs no blank between a quote, a bracket or a block's header and a comment. */
+const isTightComment = ({ message }: Error): boolean => message.startsWith("Comments must be separated");
+
+/** Parses with the lexer of `library`, and stops early once there are too many errors to report. */
+export function parseDocuments(
+  text: string,
+  library: YamlLibrary,
+  options: ParseOptions & DocumentOptions & SchemaOptions = { logLevel: "silent" },
+): readonly Document.Parsed[] {
+  const { Composer, Lexer, Parser } = library;
+  if (Composer === undefined || Parser === undefined) return library.parseAllDocuments(text, options);
+  const parser = new Parser();
+  function* untilHopeless(): Generator<CST.Token> {
+    let errors = 0;
+    for (const lexeme of new Lexer().lex(text)) {
+      for (const token of parser.next(lexeme)) {
+        yield token;
+        if (token.type === "error") errors += 1;
+        if (errors > MAX_PROBLEMS) return;
+      }
+    }
+    yield* parser.end();
+  }
+  const documents = [...new Composer<ParsedNode>(options).compose(untilHopeless())];
+  for (const document of documents) document.errors = document.errors.filter((error) => !isTightComment(error));
+  return documents;
+}
