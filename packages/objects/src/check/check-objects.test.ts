@@ -158,6 +158,16 @@ describe("the selector of a Service", () => {
     expect(found(service({ app: "db" }))).toEqual([]);
     expect(found(service({ app: "db" }), deployment({}), database)).toEqual([]);
   });
+
+  test("may select the cluster's own pods in kube-system, but not miss a pod of the input by one label", () => {
+    const inSystem = (selector: JsonObject) =>
+      [service(selector), deployment({})].map((each) => ({
+        ...each,
+        metadata: { name: "a", namespace: "kube-system" },
+      }));
+    expect(found(...inSystem({ "k8s-app": "kube-dns" }))).toEqual([]);
+    expect(found(...inSystem({ app: "web", tier: "front" }))).toEqual([expect.stringContaining("UNMATCHED_SELECTOR")]);
+  });
 });
 
 describe("a custom kind", () => {

@@ -77,6 +77,7 @@ export class PodSelectors<Subject extends { readonly object: JsonObject }> {
   /** Yields the selectors that match no pod. A cluster accepts these. */
   *findUnmatched(): Generator<SelectorProblem<Subject>> {
     if (this.#selecting.length === 0) return;
+    this.#pods.expectOthers("kube-system"); // the cluster's own, such as those of its DNS
     for (const owner of this.#owners.splice(0)) this.#pods.add(namespaceOf(owner), owner, podLabelsOf(owner));
     for (const { subject, namespace, selector: wanted, field } of this.#selecting) {
       const missed = this.#pods.findMissed(namespace, wanted);
