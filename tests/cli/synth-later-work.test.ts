@@ -305,6 +305,14 @@ test.concurrent("hand-written files are neither left out of an index nor overwri
   expect((await project.synth(["main.mjs"])).stderr).toBe("dist: 4 files, 1 changed\n");
 });
 
+test.concurrent("the first run in a folder of cdk8s names what the program no longer makes", async ({ expect }) => {
+  const project = await projectWith("", {}, { "dist/old.k8s.yaml": configMap("old") });
+  expect((await project.synth(["main.mjs"])).stderr).toMatch(
+    /^warning: dist\/old\.k8s\.yaml: not made by this program/,
+  );
+  expect((await project.synth(["main.mjs"])).stderr).not.toContain("warning");
+});
+
 test.concurrent("what only kustomize reads is not applied", async ({ expect }) => {
   const local = `${configMap("local")}  annotations:\n    config.kubernetes.io/local-config: "true"\n`;
   const added = {

@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import type { Problem, Synthesis } from "@slipway/inputs/synth";
 import {
   describeLeftOut,
+  describeLeftovers,
   describeOverwritten,
   type FolderChange,
   findObjectProblems,
@@ -74,7 +75,11 @@ export function deliver(syntheses: readonly Synthesis[], options: DeliveryOption
   if (doubts.length > 0) host.stderr.write(traced);
   for (const { folder, files, plan } of results) {
     const overwritten = options.check ? undefined : describeOverwritten(folder, plan.changes, host.cwd);
-    for (const message of [describeLeftOut(folder, files, host.cwd), overwritten])
+    for (const message of [
+      describeLeftOut(folder, files, host.cwd),
+      describeLeftovers(folder, files, host.cwd),
+      overwritten,
+    ])
       if (message !== undefined) options.warn(message);
   }
   const stale = results.flatMap(({ folder, files, plan }) => findStaleIndexes(folder, files, plan.changes, host.cwd));

@@ -13,5 +13,5 @@ export { allowable, refuseAllowing, sortProblems } from "./problems.ts";
 export { findStaleIndexes } from "./stale-indexes.ts";
 export type { Problem, Synthesis } from "./synthesis.ts";
 export { findSource, type SynthOptions, type SynthResult, synthesize } from "./synthesize.ts";
-export { describeLeftOut, describeOverwritten } from "./unlisted-files.ts";
+export { describeLeftOut, describeLeftovers, describeOverwritten } from "./unlisted-files.ts";
 export { useWarningFile } from "./warning-file.ts";

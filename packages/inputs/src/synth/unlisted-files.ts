@@ -1,5 +1,6 @@
 /** Warnings about the files of a real output folder that no run of `slipway synth` has written. */
-import { join, posix } from "node:path";
+import { existsSync } from "node:fs";
+import { extname, join, posix } from "node:path";
 import { listFirst } from "@slipway/objects/internal";
 import { shortPath } from "../short-path.ts";
 import { isKustomizationName, isManifestFile } from "./added-files.ts";
@@ -41,7 +42,28 @@ export function describeOverwritten(folder: string, changes: readonly FolderChan
   );
 }
 
-function listPaths(folder: string, names: readonly string[], cwd: string): string {
+/**
+ * cdk8s empties its folder on each run, and keeps no list. So the first run after it cannot tell a dropped chart's file
+ * from a hand-written one, and only names it. Call it before the changes are made.
+ */
+export function describeLeftovers(folder: string, files: readonly PlannedFile[], cwd: string): string | undefined {
+  if (existsSync(join(folder, LIST_FILE))) return undefined;
+  const made = new Set(files.map(({ name }) => name));
+  const hasUsualEnding = (name: string): boolean => /\.k8s\.\w+$/.test(name);
+  // An App can set another `outputFileExtension`.
+  const ownEndings = new Set([...made].some(hasUsualEnding) ? [] : Array.from(made, (name) => extname(name)));
+  const names = listRealFiles(folder, cwd).filter(
+    (name) =>
+      !made.has(name) && (hasUsualEnding(name) || ownEndings.has(extname(name))) && isManifestFile(folder, name),
+  );
+  if (names.length === 0) return undefined;
+  return (
+    `${listPaths(folder, names, cwd, names.length)}: not made by this program. slipway synth removes only files that it has ` +
+    "written itself. If cdk8s has left such a manifest behind, delete it, or it is still deployed with the folder."
+  );
+}
+
+function listPaths(folder: string, names: readonly string[], cwd: string, limit = 3): string {
   const paths = names.map((name) => shortPath(join(folder, name), cwd));
-  return listFirst(paths, 3);
+  return listFirst(paths, limit);
 }
