@@ -5,6 +5,7 @@ export {
   describeKind,
   isKindModule,
   readConfig,
+  readConfigFile,
   readText,
   unusedConfig,
 } from "./kind-modules/kind-module.ts";

@@ -2,7 +2,7 @@
 
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, extname } from "node:path";
-import { findKindModules, isSourceFile, readConfig } from "@slipway/inputs";
+import { findKindModules, isSourceFile, readConfigFile } from "@slipway/inputs";
 import type { BuiltKind, KindError } from "@slipway/kinds/build";
 import { kindDefinitionKind } from "@slipway/kinds/definitions";
 import { stateOf } from "@slipway/kinds/operations";
@@ -14,7 +14,7 @@ import {
   refuseUndeclared,
   whenServed,
 } from "@slipway/kinds/publish";
-import { type JsonObject, type KubeClient, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
+import { type KubeClient, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
 import { abortScope, followObjects } from "@slipway/objects/cluster";
 import { SourceWatcher } from "../source-watcher.ts";
 import { findLoadedExamples, markExample, sharedSources } from "./examples.ts";
@@ -141,13 +141,12 @@ export class KindReloader implements AsyncDisposable {
   }
 
   async #load(modules: readonly string[]): Promise<void> {
-    const { configFile } = this.#options;
     const facts = new FileFacts();
     const built = await Promise.all(
       modules.map(async (module) => {
         try {
-          const config: JsonObject | undefined = await readConfig(configFile, { cwd: dirname(module) });
-          return [{ module, kind: withoutMinReady(await buildModule(module, config, facts)) }];
+          const { config, locate } = await this.#readConfig();
+          return [{ module, kind: withoutMinReady(await buildModule(module, config, facts, locate)) }];
         } catch (error) {
           this.#fail(module, error);
           return [];
@@ -171,6 +170,12 @@ export class KindReloader implements AsyncDisposable {
     if (!this.#hasStarted && !this.#scope.signal.aborted) await this.#checkConfig([]);
   }
 
+  /** Errors name the config file without its folder, as they name the modules. */
+  #readConfig(): ReturnType<typeof readConfigFile> {
+    const { configFile } = this.#options;
+    return readConfigFile(configFile && basename(configFile), { cwd: dirname(configFile ?? "") });
+  }
+
   /** Publishes a kind, and at the start also waits until it is served. */
   async #serve(module: string, kind: BuiltKind): Promise<void> {
     if (this.#scope.signal.aborted) return;
@@ -191,7 +196,8 @@ export class KindReloader implements AsyncDisposable {
       return true;
     try {
       const kinds = [...others, ...built.map(({ kind }) => kind)];
-      refuseUndeclared(await readConfig(configFile, { cwd: "/" }), kinds, basename(configFile));
+      const { config, locate } = await this.#readConfig();
+      refuseUndeclared(config, kinds, locate);
       return true;
     } catch (error) {
       this.#fail(first, error);

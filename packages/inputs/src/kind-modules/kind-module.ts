@@ -53,14 +53,30 @@ export function refusePlugAndPlay(): void {
   );
 }
 
-export async function readConfig(path: string | undefined, { cwd }: Place): Promise<JsonObject | undefined> {
-  if (path === undefined) return undefined;
-  const { readYaml, readYamlDocuments } = await import("@slipway/objects/yaml");
+interface ConfigFile {
+  readonly config?: JsonObject;
+  /** Finds a field such as `config.domain`, as `file:line:column`. A missing field is found at its parent. */
+  readonly locate?: (field: string) => string;
+}
+
+export async function readConfig(path: string | undefined, place: Place): Promise<JsonObject | undefined> {
+  return (await readConfigFile(path, place)).config;
+}
+
+export async function readConfigFile(path: string | undefined, { cwd }: Place): Promise<ConfigFile> {
+  if (path === undefined) return {};
+  const { createFieldLocator, readYaml, readYamlDocuments } = await import("@slipway/objects/yaml");
   const text = readText(path, cwd);
+  let find: ReturnType<typeof createFieldLocator> | undefined;
+  const locate = (field: string): string => {
+    find ??= createFieldLocator(text);
+    const { line, column } = find({ line: 1, field: field.replace(/^config(?:\.|\[(.*?)\])?/, "$1") });
+    return `${path}:${line}:${column}`;
+  };
   // A file with only comments sets nothing. One that is quite empty may be half saved, so it stays an error.
-  if (text.includes("#") && readYamlDocuments(text, { source: path }).length === 0) return {};
-  const values = readYaml(text, { source: path }) ?? {};
-  if (isJsonObject(values)) return values;
+  if (text.includes("#") && readYamlDocuments(text, { source: path }).length === 0) return { config: {}, locate };
+  const config = readYaml(text, { source: path }) ?? {};
+  if (isJsonObject(config)) return { config, locate };
   throw new SlipwayError(`${path}: expected a mapping, such as "domain: example.com".`, { code: "USAGE" });
 }
 

@@ -5,7 +5,7 @@ import type { BuiltKind } from "@slipway/kinds/build";
 import { defaultProgram } from "../program/default-program.ts";
 import { usage } from "../usage.ts";
 import { findKindModules } from "./find-modules.ts";
-import { describeKind, type Place, readConfig, refusePlugAndPlay, rememberKind } from "./kind-module.ts";
+import { describeKind, type Place, readConfigFile, refusePlugAndPlay, rememberKind } from "./kind-module.ts";
 
 /** The kind modules of a folder that has no program to run, as paths below `path`. */
 export function modulesOfFolder(path: string, cwd: string): readonly string[] {
@@ -29,12 +29,12 @@ export async function loadKinds(
   const { buildModule, FileFacts, refuseUndeclared, undeclaredKeys, withPublications } = await import(
     "@slipway/kinds/publish"
   );
-  const config = await readConfig(configFile, host);
+  const { config, locate } = await readConfigFile(configFile, host);
   const kinds = new Map<string, BuiltKind>();
   const facts = new FileFacts();
   for (const path of paths) {
     host.interrupted?.throwIfAborted();
-    const kind = rememberKind(path, await buildModule(resolve(host.cwd, path), config, facts), host);
+    const kind = rememberKind(path, await buildModule(resolve(host.cwd, path), config, facts, locate), host);
     const { name } = kind.definition.metadata;
     const [twin] =
       [...kinds].find(
@@ -56,7 +56,7 @@ export async function loadKinds(
       )),
     ); // one that does not build declares nothing
   }
-  refuseUndeclared(config, known, configFile);
+  refuseUndeclared(config, known, locate);
   const definitions = withPublications(Array.from(kinds.values(), ({ definition }) => definition));
   return new Map(
     Array.from(kinds, ([path, kind], index) => {

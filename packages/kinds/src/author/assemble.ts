@@ -21,7 +21,11 @@ import { columnOf, findSettingProblems, pluralOf, splitReads, splitScopes } from
 
 type Assembled =
   | { readonly definition: KindDefinition; readonly objects: KubernetesObject[] }
-  | { readonly problems: readonly string[] };
+  | {
+      readonly problems: readonly string[];
+      /** What is wrong with the config's values, and not with the module. Each begins with its field. */
+      readonly valueProblems?: readonly string[];
+    };
 
 /**
  * Makes the objects that publish a kind from what its module says about itself.
@@ -51,7 +55,7 @@ export function assembleKind(
     values === "skipped"
       ? { value: undefined, problems: [] }
       : configSchema && admitMember("config", values ?? {}, configSchema);
-  problems.push(...(config?.problems ?? []).map((problem) => `${problem}. The values come from --config FILE.`));
+  const valueProblems = config?.problems ?? [];
   if (config === undefined && Object.keys(values ?? {}).length > 0) {
     problems.push("config: values were given, but the kind has no config schema.");
   }
@@ -65,7 +69,7 @@ export function assembleKind(
   const protectedBy = settings.protectedBy?.replace(/^\./, "");
   if (protectedBy !== undefined) problems.push(...findProtectionProblems(protectedBy, schema.spec));
   problems.push(...findRenameProblems(renames, schema.spec, scale && scaledField(scale)));
-  if (problems.length > 0) return { problems };
+  if (problems.length + valueProblems.length > 0) return { problems, valueProblems };
 
   const { group, version } = parseApiVersion(settings.apiVersion);
   const { kind, scope = "Namespaced", creates, holdsData, readiness, rollout, catalog, credentials } = settings;

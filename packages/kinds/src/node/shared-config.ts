@@ -1,5 +1,6 @@
 /** One config serves several kinds. */
 import { type JsonObject, SlipwayError, suggest } from "@slipway/objects";
+import type { ConfigLocator } from "./build/build-module.ts";
 import type { FileFacts } from "./build/file-facts.ts";
 import type { BuiltKind } from "./build/index.ts";
 
@@ -14,10 +15,11 @@ export async function buildModule(
   module: string,
   config: JsonObject | undefined,
   facts?: FileFacts,
+  locate?: ConfigLocator,
 ): Promise<BuiltKind> {
   const { buildWith } = await import("./build/build-module.ts");
   const entries = Object.entries(config ?? {});
-  return buildWith(module, (kind) => Object.fromEntries(entries.filter(([key]) => declares(kind, key))), facts);
+  return buildWith(module, (kind) => Object.fromEntries(entries.filter(([key]) => declares(kind, key))), facts, locate);
 }
 
 function declares({ configKeys = [] }: Declaring, key: string): boolean {
@@ -29,14 +31,19 @@ export function undeclaredKeys(config: JsonObject | undefined, kinds: readonly D
 }
 
 /** @throws {SlipwayError} `INVALID_KIND` if none of the kinds declares one of the keys. */
-export function refuseUndeclared(config: JsonObject | undefined, kinds: readonly Declaring[], file?: string): void {
+export function refuseUndeclared(
+  config: JsonObject | undefined,
+  kinds: readonly Declaring[],
+  locate?: ConfigLocator,
+): void {
   const problems = undeclaredKeys(config, kinds).map((key) => {
     const meant = suggest(
       key,
       kinds.flatMap(({ configKeys = [] }) => configKeys),
     );
     const remedy = meant === undefined ? "Remove it, or add it to a kind's config schema." : `Did you mean ${meant}?`;
-    return `${file === undefined ? "" : `${file}: `}config.${key}: unknown field, which no kind declares. ${remedy}`;
+    const field = `config.${key}`;
+    return `${locate === undefined ? "" : `${locate(field)}: `}${field}: unknown field, which no kind declares. ${remedy}`;
   });
   if (problems.length > 0) throw new SlipwayError(problems.join("\n"), { code: "INVALID_KIND" });
 }

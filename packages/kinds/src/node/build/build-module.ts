@@ -22,11 +22,15 @@ export interface BuiltKind {
   readonly configKeys?: readonly string[] | "any" | undefined;
 }
 
+/** Returns where a field such as `config.domain` stands in the config file, as `file:line:column`. */
+export type ConfigLocator = (field: string) => string;
+
 /** Bundles a module and assembles its objects. `configFor` is told which keys the module declares. */
 export async function buildWith(
   modulePath: string,
   configFor: (kind: Pick<BuiltKind, "configKeys">) => JsonObject | "skipped" | undefined,
   facts: FileFacts = new FileFacts(),
+  locate?: ConfigLocator,
 ): Promise<BuiltKind> {
   const [module, source] = await Promise.all([realpath(modulePath), readFile(modulePath, "utf8")]).catch((cause) => {
     const fact = cause.code === "ENOENT" ? "there is no such file." : `cannot be read: ${cause.message}`;
@@ -39,17 +43,25 @@ export async function buildWith(
   const configKeys = description.schemas.config && keysOf(convertSchema(description.schemas.config, "config").schema);
   const assembled = assembleKind(description, { charts, bundle, sourceMap }, configFor({ configKeys }), calls);
   if (!("problems" in assembled)) return { ...assembled, files, configKeys };
-  throw new KindError(assembled.problems.map((text) => `${name}${lineOf(text, source)}: ${text}`).join("\n"), files);
+  const { problems, valueProblems = [] } = assembled;
+  const inModule = (problem: string): string => name + lineOf(fieldOf(problem), source);
+  const describeValue = (problem: string): string =>
+    locate === undefined
+      ? `${inModule(problem)}: ${problem}. The values come from --config FILE.`
+      : `${locate(fieldOf(problem))}: ${problem}. Make it fit the schema at ${inModule(problem)}.`;
+  const lines = [...valueProblems.map(describeValue), ...problems.map((each) => `${inModule(each)}: ${each}`)];
+  throw new KindError(lines.join("\n"), files);
 }
+
+const fieldOf = (problem: string): string => problem.split(": ", 1)[0] ?? "";
 
 function keysOf(schema: JsonObject | undefined): BuiltKind["configKeys"] {
   const isOpen = schema?.additionalProperties || schema?.["x-kubernetes-preserve-unknown-fields"];
   return isOpen ? "any" : Object.keys(objectAt(schema, "properties"));
 }
 
-/** Schemas do not record where they were written, so this follows the problem's field path through the text. */
-function lineOf(problem: string, source: string): string {
-  const [path = ""] = problem.split(": ", 1);
+/** Schemas do not record where they were written, so this follows a field's path through the text. */
+function lineOf(path: string, source: string): string {
   let at = -1;
   for (const name of path.match(/[A-Za-z_]\w*/g) ?? []) {
     const keys = [...source.matchAll(new RegExp(`(?<![\\w.])${name}["']?\\s*:`, "g"))].map(({ index }) => index);
