@@ -20,6 +20,7 @@ test.for([
   ["labels:\n  a: b\n  example.com/team: 1\n", "staging.yaml:3:3: config.labels"],
   ["labels: {}\ndomian: a\n", "staging.yaml:2:1: config.domian: unknown field"],
   ["\ufeff---\r\n---\r\nlabels: {}\r\ndomain: 5\r\n", "staging.yaml:4:1: config.domain"],
+  ["labels: {}\rdomain: 5\r", "staging.yaml:2:1: config.domain"],
   ['{\n  "domain": 5\n}', "staging.yaml:2:3: config.domain"],
 ] as const)("the mistake in the config %j is reported at its line", async ([text, message]) => {
   folder.write("staging.yaml", text);

@@ -151,7 +151,7 @@ describe("refused with its place, where cdk8s takes it in part, otherwise or not
   test.for([
     {
       rule: "broken quoting",
-      text: `${configMap}metadata: {name: a}\ndata:\n  s: "a\nb"\n`,
+      text: `${configMap}metadata: {name: a}\ndata:\n  s: "a\n  t: b\n`,
       message: "f.yaml:5:6: this quote is not closed.",
       theirs: "included",
     },

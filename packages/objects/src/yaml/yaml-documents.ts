@@ -279,7 +279,9 @@ class ChunkReader {
       this.#problem(0, "it nests too deep. Make it flatter.");
       return [];
     }
-    const documents = parseDocuments(this.#source, this.#yaml, parseOptions);
+    // After `? key`, the parser drops a value that lacks its colon. Only the tokens show that.
+    const keepSourceTokens = /\?\s/.test(this.#source);
+    const documents = parseDocuments(this.#source, this.#yaml, { ...parseOptions, keepSourceTokens });
     const [document, ...others] = documents;
     const errors = this.#syntaxErrors(documents);
     const explained = new Set<number>();
@@ -452,7 +454,10 @@ class ChunkReader {
   #readMapping(mapping: YAMLMap.Parsed, object: MutableJsonObject): void {
     const keys = new Map<string, number>();
     let merges = 0;
-    for (const { key, value } of mapping.items) {
+    for (const { key, value, srcToken } of mapping.items) {
+      if (value === null && srcToken?.value !== undefined) {
+        this.#problem(srcToken.value.offset, "this follows a key without a colon. Add one, or correct the quotes.");
+      }
       if (isMerge(key, this.#yaml)) {
         merges += 1;
         if (merges > 1) this.#warning(key.range[0], "this is a second << in one mapping. Use one, with a list.");

@@ -19,7 +19,7 @@ export function createFieldLocator(
   text: string,
 ): (address: FieldAddress) => { readonly line: number; readonly column: number } {
   const source = new SourceText(text);
-  const roots = parseDocuments(text, withKubectlSyntax(library))
+  const roots = parseDocuments(text.replace(/\r(?!\n)/g, "\n"), withKubectlSyntax(library))
     .flatMap(({ contents }) => contents ?? [])
     .filter((root) => !isScalar(root) || root.value !== null); // the readers skip empty documents
   const lines = roots.map((root) => source.position(startOf(root)).line);

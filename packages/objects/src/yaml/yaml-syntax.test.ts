@@ -11,6 +11,7 @@ test.for<[string, JsonValue]>([
   ['"\none\n\n# two\n- three: 4\n"', " one\n# two - three: 4 "],
   ['"one\\\ntwo"', "onetwo"],
   ['"one\r\n\ttwo"', "one two"],
+  ["'one''\n  - two'", "one' - two"],
   ["[one,\ntwo]", ["one", "two"]],
   ["[one\ntwo]", ["one two"]],
   ["[\n  one, # first\n  two\n]", ["one", "two"]],
@@ -27,6 +28,7 @@ test.for<[string, JsonValue]>([
 
 test.for([
   ['a: "one\nb: 2\nc: "three"\n', /^f:1:4: this quote is not closed/],
+  ['? "a"\n  - b\n', /^f:2:3: this follows a key without a colon/],
   ["a: [one\nb: 2\nc: 3\n", /^f:2:1: .* end with a \]/],
   ['a: "one\n---\ntwo"\n', /^f:1:4: this quote is not closed/],
   ['a: "one\ntwo"\nb: "\\q"\n', /^f:3:5: invalid escape/],

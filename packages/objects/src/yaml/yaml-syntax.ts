@@ -9,7 +9,8 @@ type Step = Generator<string, unknown>;
 
 /** The private members of the package's lexer that we rely on. It has no option for this, and its version is exact. */
 interface LexerInternals {
-  /** How far the next line must be indented to continue the current value. */
+  readonly buffer: string;
+  /** How far the next line must be indented to continue the current value. The next key or dash sets it anew. */
   indentNext: number;
   /** How many brackets are open. */
   readonly flowLevel: number;
@@ -28,11 +29,16 @@ export function withKubectlSyntax(library: YamlLibrary): YamlLibrary {
   const known = loosened.get(library);
   if (known !== undefined) return known;
   class LooseLexer extends (library.Lexer as unknown as new () => LexerInternals) {
+    #hasApostrophes: boolean | undefined;
+
     override parseQuotedScalar(): Step {
-      return atAnyIndentation(this, withPlainApostrophes(super.parseQuotedScalar()));
+      this.indentNext = 0;
+      this.#hasApostrophes ??= this.buffer.includes("\\'");
+      return this.#hasApostrophes ? withPlainApostrophes(super.parseQuotedScalar()) : super.parseQuotedScalar();
     }
     override parseFlowCollection(): Step {
-      return atAnyIndentation(this, super.parseFlowCollection());
+      this.indentNext = 0;
+      return super.parseFlowCollection();
     }
     /** The lexer looks at a character only to choose the type of a token, so a letter here makes the dash a scalar. */
     override charAt(ahead: number): string | undefined {
@@ -44,14 +50,6 @@ export function withKubectlSyntax(library: YamlLibrary): YamlLibrary {
   const loose = { ...library, Lexer: LooseLexer as unknown as YamlLibrary["Lexer"] };
   loosened.set(library, loose);
   return loose;
-}
-
-function* atAnyIndentation(lexer: LexerInternals, step: Step): Step {
-  const { indentNext } = lexer;
-  lexer.indentNext = 0;
-  const next = yield* step;
-  lexer.indentNext = indentNext;
-  return next;
 }
 
 /** Blanks after the closing quote make up for the backslashes that are removed. */
