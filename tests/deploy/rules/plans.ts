@@ -21,6 +21,27 @@ export function plans(test: ShopTest): void {
     ]);
   });
 
+  const port = (name: string, port: number, nodePort?: number): JsonObject => ({ name, port, nodePort });
+  const exposed = (...ports: JsonObject[]): JsonObject => ({ type: "NodePort", ports });
+  test.for<[string, JsonObject, JsonObject, string[]]>([
+    [
+      "a port changes its number",
+      exposed(port("http", 80, 30_061), port("admin", 81, 30_062)),
+      exposed(port("http", 8080, 30_063), port("admin", 81, 30_062)),
+      ["30061", "30063"],
+    ],
+    ["a port is added", exposed(port("http", 80)), exposed(port("http", 80), port("admin", 81)), []],
+    ["it becomes a load balancer", {}, { type: "LoadBalancer", externalTrafficPolicy: "Local" }, []],
+    ["it gets an address", { type: "ExternalName", externalName: "example.invalid" }, { type: "ClusterIP" }, []],
+  ])("the plan of a Service makes up no value when %s", async ([, before, after, values], { shop }) => {
+    const former = patched(service(80), { metadata: { namespace: shop.namespace }, spec: before });
+    await shop.client.apply(former, { fieldManager: "kubectl" });
+    const input = [patched(service(80), { spec: after })];
+    const shown = differencesOf(await shop.plan(input), "Service").join();
+    expect((shown.match(/\b3\d{4}\b|\b\d+(?:\.\d+){3}/g) ?? []).sort(byCodeUnit)).toEqual(values);
+    expect(await shop.apply(input)).toMatchObject({ plan: ["adopt Service/web"], failures: [] });
+  });
+
   test("a creation that the server refuses stops the run before it begins", async ({ shop }) => {
     expect((await shop.apply([configMap("a"), service(80_000)])).plan).toEqual([
       "create ConfigMap/a",

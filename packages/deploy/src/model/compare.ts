@@ -2,6 +2,7 @@ import { type Difference, isJsonArray, jsonEquals, type KubernetesObject, member
 import { replaceField } from "@slipway/objects/facts";
 import { withoutRelease } from "@slipway/objects/internal";
 import { diffWithoutPasswords } from "@slipway/objects/secrets";
+import { withoutAllocated } from "./allocated.ts";
 
 /** The differences between two states of an object, as far as an apply of `body` can cause them. Data and spec come first. */
 export function compareStates(
@@ -10,7 +11,8 @@ export function compareStates(
   body: KubernetesObject,
   alignsLists = false,
 ): Difference[] {
-  const differences = diffWithoutPasswords(comparable(live, body), comparable(next, body), alignsLists);
+  const certain = withoutAllocated(next, [live, body]);
+  const differences = diffWithoutPasswords(comparable(live, body), comparable(certain, body), alignsLists);
   return differences.sort((a, b) => rankOf(a) - rankOf(b));
 }
 

@@ -1,14 +1,7 @@
-import {
-  ApiStatusError,
-  isJsonArray,
-  isJsonObject,
-  type JsonValue,
-  type KubeClient,
-  type KubernetesObject,
-  type RequestOptions,
-} from "@slipway/objects";
+import { ApiStatusError, type KubeClient, type KubernetesObject, type RequestOptions } from "@slipway/objects";
 import { exceedsQuota } from "@slipway/objects/facts";
 import type { DeployHost } from "../live/timing.ts";
+import { withAllocatedOf, withoutAllocated } from "../model/allocated.ts";
 
 const probePrefix = "slipway-probe-";
 
@@ -27,7 +20,7 @@ export interface ProbeOptions extends RequestOptions {
  * Checks whether the server would accept `body` as a new object, using a dry run under an unused name. This
  * distinguishes an invalid object from an invalid update.
  *
- * @returns the error, or the object as a first installation would have it
+ * @returns the error, or the object as a first installation would have it, without values that the dry run has allocated
  */
 export async function probe(
   body: KubernetesObject,
@@ -39,7 +32,7 @@ export async function probe(
   const inPlace = namespace === undefined || metadata.namespace === undefined ? {} : { namespace };
   const copy = { ...withoutAllocated(body), metadata: { ...metadata, name, ...inPlace } };
   try {
-    return await client.apply(copy, { fieldManager, dryRun: true, signal });
+    return withAllocatedOf(body, await client.apply(copy, { fieldManager, dryRun: true, signal }));
   } catch (error) {
     if (ApiStatusError.isApiStatusError(error)) return error;
     throw error;
@@ -50,27 +43,4 @@ export async function probe(
 export function isAboutProbe(error: ApiStatusError): boolean {
   const causes = error.status.details?.causes ?? [];
   return exceedsQuota(error) || (causes.length > 0 && causes.every(({ field }) => field === "metadata.name"));
-}
-
-/** Strips a Service's IP addresses and node ports, which must be unique. */
-function withoutAllocated(body: KubernetesObject): KubernetesObject {
-  if (body.kind !== "Service" || !isJsonObject(body.spec)) return body;
-  const { clusterIP, clusterIPs: _, healthCheckNodePort: __, ports, ...spec } = body.spec;
-  return {
-    ...body,
-    spec: {
-      ...spec,
-      ...(clusterIP === "None" ? { clusterIP } : {}),
-      ...(ports === undefined ? {} : { ports: withoutNodePorts(ports) }),
-    },
-  };
-}
-
-function withoutNodePorts(ports: JsonValue): JsonValue {
-  if (!isJsonArray(ports)) return ports;
-  return ports.map((port) => {
-    if (!isJsonObject(port)) return port;
-    const { nodePort: _, ...rest } = port;
-    return rest;
-  });
 }
