@@ -22,4 +22,5 @@ export { type FormerOwners, findFormerOwners } from "./plan/former-owners.ts";
 export type { HelmRelease } from "./plan/helm-releases.ts";
 export { createSyncPlan, findOwningSet, noteEffects } from "./plan/plan.ts";
 export { compileReadinessRules } from "./readiness/expression-rules.ts";
+export { hasReadiness } from "./readiness/readiness.ts";
 export { readTerminations } from "./readiness/terminations.ts";

@@ -64,7 +64,7 @@ export interface Installation {
   readonly timeout: string;
 }
 
-/** Installs or upgrades, and runs the hooks. It does not wait for workloads. */
+/** Installs or upgrades, and runs the hooks. It does not wait for readiness. */
 export async function upgradeRelease(
   release: KubernetesObject,
   { chart, values, action, timeout }: Installation,

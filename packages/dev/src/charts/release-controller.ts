@@ -22,7 +22,7 @@ import { supplyPlatformValues } from "./platform-values.ts";
 import { attemptedDigests, type ReleaseInputs, releaseInputs, wasAttempted } from "./release-inputs.ts";
 import { valuesOf } from "./release-values.ts";
 import { type RunResult, type RunSurroundings, runUpgrade } from "./run-upgrade.ts";
-import { findUnready } from "./unready-workloads.ts";
+import { findUnready } from "./unready-objects.ts";
 
 export interface ReleaseSurroundings extends RunSurroundings {
   chartsFor(reference: string): Promise<readonly ChartFolder[]>;
@@ -33,7 +33,7 @@ export interface ReleaseSurroundings extends RunSurroundings {
 interface Attempt extends RunResult {
   /** Of the inputs of the run. */
   readonly fingerprint: string;
-  /** Until when the workloads may take. */
+  /** Until when the objects may take. */
   readonly deadlineMs: number;
   /** Set once the status has a failure. `Infinity` if that is not retried. */
   readonly retryAtMs?: number;
@@ -112,7 +112,7 @@ export class ReleaseController implements Controller {
     return undefined;
   }
 
-  /** Takes the next step: running Helm, waiting for the workloads, reporting the result, or waiting for a retry. */
+  /** Takes the next step: running Helm, waiting for the objects, reporting the result, or waiting for a retry. */
   async #install(release: KubernetesObject, chart: ChartFolder, cluster: CachedClient): Promise<number | undefined> {
     const dependency = fluxStatus.awaitedDependency(release, cluster);
     if (dependency !== undefined) return this.#hold(release, "DependencyNotReady", dependency, cluster);
@@ -129,7 +129,7 @@ export class ReleaseController implements Controller {
       return undefined;
     }
     if (attempt?.fingerprint !== inputs.fingerprint(attempt?.failure)) return this.#start(release, inputs, cluster);
-    if (attempt.retryAtMs === undefined) return this.#awaitWorkloads(release, inputs, attempt, cluster);
+    if (attempt.retryAtMs === undefined) return this.#awaitObjects(release, inputs, attempt, cluster);
     const untilRetryMs = attempt.retryAtMs - now.getTime();
     if (untilRetryMs <= 0) return this.#start(release, inputs, cluster);
     return Number.isFinite(untilRetryMs) ? untilRetryMs : undefined;
@@ -146,7 +146,7 @@ export class ReleaseController implements Controller {
     return 0;
   }
 
-  async #awaitWorkloads(
+  async #awaitObjects(
     release: KubernetesObject,
     inputs: ReleaseInputs,
     attempt: Attempt,
