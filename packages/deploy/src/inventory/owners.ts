@@ -1,5 +1,5 @@
 import { groupOf, isJsonObject, type KubernetesObject, memberAt } from "@slipway/objects";
-import { managedFieldsOf, replaceField, treeAt } from "@slipway/objects/facts";
+import { leavesOf, type ManagedFieldsEntry, managedFieldsOf, replaceField, treeAt } from "@slipway/objects/facts";
 import { type DeploySet, fieldManagerOf, setOfManager } from "../model/set.ts";
 import { type RecordEntry, recordedUid } from "./record.ts";
 
@@ -72,7 +72,22 @@ function namesOtherObject(id: string, live: KubernetesObject): boolean {
   return name !== live.metadata.name || namespace !== (live.metadata.namespace || namespace);
 }
 
-/** The first match wins. Objects of Flux's helm-controller also carry the marks of helm. */
+/** @see github.com/open-platform-model/library, opm/k8s/labels and opm/k8s/ownership */
+const opm: Mark = {
+  tool: "OPM",
+  managers: ["opm-cli", "opm-controller"],
+  advice:
+    "Stop applying the module instance, take the object over with --adopt from an input without OPM's labels, then remove it from the module.",
+};
+
+/** @see github.com/yokecd/yoke, internal/revision.go */
+const yoke: Mark = {
+  tool: "Yoke",
+  managers: ["yoke"],
+  advice: "Stop applying the release, take the object over with --adopt, then remove it from the flight.",
+};
+
+/** The first match wins. Objects of Flux's helm-controller also carry the marks of helm, and those of kro that of an ApplySet. */
 const marks: readonly Mark[] = [
   {
     tool: "Flux",
@@ -113,6 +128,29 @@ const marks: readonly Mark[] = [
     advice:
       "Annotate it with kapp.k14s.io/delete-strategy: orphan and deploy the app without it, then take it over with --adopt.",
   },
+  { ...opm, label: "module-instance.opmodel.dev/name" },
+  { ...opm, label: "module-instance.opmodel.dev/uuid" },
+  {
+    ...opm,
+    label: "app.kubernetes.io/managed-by",
+    ignores: (value) => !["opm-cli", "opm-controller", "open-platform-model"].includes(value),
+  },
+  {
+    tool: "Timoni", // github.com/stefanprodan/timoni, internal/runtime/resources.go
+    label: "instance.timoni.sh/name",
+    managers: ["timoni"],
+    advice:
+      "Annotate it with action.timoni.sh/prune: disabled and apply the instance without it, then take it over with --adopt.",
+  },
+  { ...yoke, annotation: "instance.atc.yoke.cd/release" },
+  { ...yoke, label: "app.kubernetes.io/yoke-release" },
+  {
+    tool: "kro", // github.com/kubernetes-sigs/kro, pkg/metadata/labels.go and pkg/controller/instance/applyset
+    label: "kro.run/instance-name",
+    managers: ["kro.run/applyset"],
+    advice:
+      "Suspend kro's instance, take the object over with --adopt, then remove it from the ResourceGraphDefinition.",
+  },
   {
     tool: "cli-utils",
     annotation: "config.k8s.io/owning-inventory",
@@ -146,6 +184,23 @@ export function ownerOf(live: KubernetesObject, manager: string): Owner | undefi
   const mark = marks.find((each) => nameIn(live, each) !== undefined);
   if (mark === undefined) return unmarkedOwnerOf(live, manager);
   return { name: describeMark(live, mark), managers: [...mark.managers, ...helmManagersOf(live)], advice: mark.advice };
+}
+
+/**
+ * Names the tool that has both its mark and its field manager on the object. A mark alone may have outlasted an adoption, or
+ * have been copied by a chart or a restore.
+ */
+export function managingToolOf(live: KubernetesObject): string | undefined {
+  const writers = managedFieldsOf(live).filter(isOfContent);
+  const mark = [...marks, argoLabel].find(
+    (each) => nameIn(live, each) !== undefined && writers.some(({ manager }) => each.managers.includes(manager)),
+  );
+  return mark && describeMark(live, mark);
+}
+
+/** Flux writes the status and the finalizer of its own kinds under the name by which it applies others. */
+function isOfContent({ subresource, fieldsV1 = {} }: ManagedFieldsEntry): boolean {
+  return !subresource && leavesOf(fieldsV1).some(([, field]) => field !== "f:finalizers");
 }
 
 /**
@@ -211,7 +266,12 @@ function trackingMarkOf(live: KubernetesObject): Mark | undefined {
 }
 
 /** The label that installations of Argo CD usually choose instead of the default one. */
-const argoLabel: Mark = { tool: "Argo CD", label: "argocd.argoproj.io/instance", managers: [], advice: argoAdvice };
+const argoLabel: Mark = {
+  tool: "Argo CD",
+  label: "argocd.argoproj.io/instance",
+  managers: ["argocd-controller"],
+  advice: argoAdvice,
+};
 
 /** Terraform and Pulumi keep their state elsewhere, and controllers use owner references. */
 function unmarkedOwnerOf(live: KubernetesObject, own: string): Owner | undefined {

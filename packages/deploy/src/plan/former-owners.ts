@@ -5,7 +5,6 @@ import {
   type KubeClient,
   type KubernetesObject,
   type ObjectKey,
-  type ObjectRef,
   objectsAt,
   type RequestOptions,
   textAt,
@@ -15,7 +14,7 @@ import { otherSetOf } from "../inventory/owners.ts";
 import { readRecord } from "../inventory/record-store.ts";
 import { decodeRelease } from "../model/helm-record.ts";
 import type { DeploySet } from "../model/set.ts";
-import { findReleasesOf, type HelmRecord, type HelmRelease, listRecords, refsIn } from "./helm-releases.ts";
+import { findReleasesOf, type HelmRelease, listRecords, newestOf, refsIn, refsOfRelease } from "./helm-releases.ts";
 
 interface FormerRelease extends HelmRelease {
   /** Present while Helm is at work on the release, or after it was interrupted. `revision` is the one to roll back to. */
@@ -96,25 +95,14 @@ async function findSharingReleases(
   for (const namespace of new Set(namespaces)) {
     const all = await listRecords(namespace, "owner=helm", client, { signal }).catch(ifForbidden([]));
     for (const name of new Set(all.map(({ release }) => release))) {
+      if (known.some((each) => each.namespace === namespace && each.name === name)) continue;
       const records = all.filter(({ release }) => release === name);
-      const newest = newestOf(records);
-      const isKnown = known.some((each) => each.namespace === namespace && each.name === name);
-      if (isKnown || newest?.status === "uninstalled") continue;
-      // An uninstall deletes what the newest revision lists, and an upgrade prunes what the deployed one lists.
-      const refs: ObjectRef[] = [];
-      for (const { ref } of records.filter((each) => each === newest || each.status === "deployed")) {
-        const release = await decodeRelease(await client.get(ref, { signal }).catch(ifForbidden(undefined)));
-        refs.push(...(await refsIn(textAt(release, "manifest"), namespace, kinds)));
-      }
+      const refs = await refsOfRelease(records, client, { kinds, signal }).catch(ifForbidden([]));
       const shared = [...new Set(refs.filter((ref) => keys.has(formatObjectKey(ref))).map(formatReference))];
       if (shared.length > 0) found.push({ namespace, name, shared });
     }
   }
   return found;
-}
-
-function newestOf(records: readonly HelmRecord[]): HelmRecord | undefined {
-  return records.toSorted((a, b) => a.revision - b.revision).at(-1);
 }
 
 function ifForbidden<T>(fallback: T): (error: unknown) => T {

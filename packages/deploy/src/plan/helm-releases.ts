@@ -4,6 +4,7 @@ import {
   formatReference,
   type KubeClient,
   type KubernetesObject,
+  type NamespacedName,
   type ObjectKey,
   type ObjectRef,
   objectAt,
@@ -54,6 +55,14 @@ export function findReleases(
   return findReleasesOf(adopted, isDesired, client, options);
 }
 
+/** The release that an object's annotations name. It need not exist. */
+export function releaseNamedBy({ metadata }: KubernetesObject): NamespacedName | undefined {
+  const { annotations = {}, namespace = "" } = metadata;
+  const name = annotations["meta.helm.sh/release-name"];
+  if (name === undefined) return undefined;
+  return { name, namespace: annotations["meta.helm.sh/release-namespace"] ?? namespace };
+}
+
 /** Finds the releases that have installed these objects. */
 export async function findReleasesOf(
   objects: readonly KubernetesObject[],
@@ -66,11 +75,9 @@ export async function findReleasesOf(
     { readonly namespace: string; readonly name: string; readonly adopted: readonly ObjectKey[] }
   >();
   for (const object of objects) {
-    const { annotations = {}, namespace = "" } = object.metadata;
-    const name = annotations["meta.helm.sh/release-name"];
-    if (name === undefined) continue;
-    const release = { name, namespace: annotations["meta.helm.sh/release-namespace"] ?? namespace };
-    const id = `${release.namespace}/${name}`;
+    const release = releaseNamedBy(object);
+    if (release === undefined) continue;
+    const id = `${release.namespace}/${release.name}`;
     releases.set(id, { ...release, adopted: [...(releases.get(id)?.adopted ?? []), keyOf(object)] });
   }
   return Promise.all(
@@ -126,6 +133,27 @@ export async function listRecords(
   return lists.flat().sort((a, b) => rankOf(a) - rankOf(b) || a.revision - b.revision);
 }
 
+export function newestOf(records: readonly HelmRecord[]): HelmRecord | undefined {
+  return records.toSorted((a, b) => a.revision - b.revision).at(-1);
+}
+
+/** The objects that the release with these records has now. */
+export async function refsOfRelease(
+  records: readonly HelmRecord[],
+  client: KubeClient,
+  { kinds, signal }: RequestOptions & { readonly kinds: readonly ApiResource[] },
+): Promise<readonly ObjectRef[]> {
+  const newest = newestOf(records);
+  if (newest?.status === "uninstalled") return [];
+  // An uninstall deletes what the newest revision lists, and an upgrade prunes what the deployed one lists.
+  const refs: ObjectRef[] = [];
+  for (const { ref } of records.filter((each) => each === newest || each.status === "deployed")) {
+    const release = await decodeRelease(await client.get(ref, { signal }));
+    refs.push(...(await refsIn(textAt(release, "manifest"), ref.namespace, kinds)));
+  }
+  return refs;
+}
+
 /** helm puts objects that name no namespace into that of the release. */
 function placeOf(
   { apiVersion, kind, metadata }: KubernetesObject,
@@ -134,7 +162,7 @@ function placeOf(
 ): string {
   const { group } = parseApiVersion(apiVersion);
   const isClusterWide = kinds.some((each) => each.group === group && each.kind === kind && !each.namespaced);
-  return isClusterWide ? "" : (metadata.namespace ?? home);
+  return isClusterWide ? "" : metadata.namespace || home;
 }
 
 /** The objects in a manifest of a release in the namespace `home`. */

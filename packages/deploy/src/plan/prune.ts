@@ -22,6 +22,7 @@ import { findUnavailableApis } from "../live/unavailable.ts";
 import type { Removal } from "../model/change.ts";
 import type { Target } from "../model/target.ts";
 import { protectKindsInUse } from "./kinds-in-use.ts";
+import { sparingMoved } from "./moved-members.ts";
 import type { PlanOptions } from "./options.ts";
 import { blockProtected } from "./protected-members.ts";
 import {
@@ -52,12 +53,13 @@ export async function planRemovals(
   const stale = [...record].filter(([key]) => !options.desired.has(key));
   // Two groups can serve the same objects, such as Events, so another key may still mean an object of the input.
   const staying = new Set([...options.desired.keys()].flatMap((key) => survey.live.get(key)?.metadata.uid ?? []));
+  const spareMoved = sparingMoved(options);
   const judged = await mapBounded(stale, CONCURRENCY, async ([key, entry]): Promise<Removal> => {
     const live = survey.live.get(key);
     if (staying.has(live?.metadata.uid ?? ""))
       return { action: "forget", ref: entry.ref, reason: "the input has it in another API group" };
     if (survey.unserved.has(key)) return planUnserved(entry.ref, options);
-    return considerClaims(judgeMember(entry, live, options), options);
+    return considerClaims(await spareMoved(judgeMember(entry, live, options), live), options);
   });
   const allowed = await blockProtected(judged, options);
   const candidates = options.isDeletion ? allowed : await protectKindsInUse(allowed, targets, options);
