@@ -5,7 +5,7 @@ import { type Platform, startPlatform } from "./platform.ts";
 /** What the recorded answers do not show, or show to be wrong. */
 let platform: Platform;
 beforeAll(async () => {
-  const numbers = Array.from({ length: 9 }, (_, index) => `tenant-t${index}`);
+  const numbers = Array.from({ length: 11 }, (_, index) => `tenant-t${index}`);
   platform = await startPlatform({ namespaces: ["tenant-root", ...numbers.flatMap((name) => [name, `${name}-mid`])] });
 });
 afterAll(() => platform[Symbol.asyncDispose]());
@@ -32,6 +32,23 @@ test("two that come at once are not given the same", async () => {
   const answers = await Promise.all(["a", "b", "c"].map((child) => order(`tenant-${name}`, child, { cpu: 6 })));
   expect(answers.sort()).toEqual(["201", 'remaining "cpu" quota of 4', 'remaining "cpu" quota of 4']);
 });
+
+test.for(["vendor.example/gpu", "hugepages-2Mi"])(
+  "what a parent uses of %s is not given to a child",
+  async (resource) => {
+    const namespace = `tenant-${name}`;
+    await order("tenant-root", name, { [resource]: 3 });
+    const hard = { [`requests.${resource}`]: "3" };
+    const quota = { apiVersion: "v1", kind: "ResourceQuota", metadata: { namespace, name: "quota" }, spec: { hard } };
+    const body = {
+      ...(await platform.client.create(quota)),
+      status: { hard, used: { [`requests.${resource}`]: "2" } },
+    };
+    await platform.request("PUT", `/api/v1/namespaces/${namespace}/resourcequotas/quota/status`, { body });
+    expect(await order(namespace, "a", { [resource]: 2 })).toBe(`remaining "${resource}" quota of 1`);
+    expect(await order(namespace, "a", { [resource]: 1 })).toBe("201");
+  },
+);
 
 test("a quota holds below tenants without one (L22)", async () => {
   await order("tenant-root", name, { cpu: 10 });

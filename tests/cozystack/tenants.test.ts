@@ -212,6 +212,26 @@ test("a security group keeps what others have added to its policy, until its own
   });
 });
 
+// Cilium's agent answers empty lists with "rule must have at least one of Ingress, IngressDeny, Egress, EgressDeny".
+test("a security group without rules has a valid policy, which neither allows nor denies", async () => {
+  const endpointSelector = { matchLabels: { "securitygroup.sdn.cozystack.io/members": "" } };
+  const inert = { ingress: [{}], enableDefaultDeny: { ingress: false } };
+  const egress = [{ toCIDR: ["192.0.2.0/24"] }];
+  const metadata = { name: "members" };
+  const policySpec = async (): Promise<unknown> => (await cluster.client.get({ ...policy, ...metadata }))?.spec;
+  await cluster.request("POST", groups, { body: { metadata, spec: {} } });
+  expect(await policySpec()).toEqual({ endpointSelector, ...inert });
+  for (const [spec, rules] of [
+    [{ ingress: [{}] }, { ingress: [{}] }],
+    [{}, inert],
+    [{ egress }, { ingress: [], egress }],
+  ]) {
+    const answer = await cluster.request("PUT", `${groups}/members`, { body: { metadata, spec } });
+    expect(answer.json()).toHaveProperty("spec", spec);
+    expect(await policySpec()).toEqual({ endpointSelector, ...rules });
+  }
+});
+
 test("security groups and tenant secrets are applied by several managers, each with its own fields", async () => {
   const inbound = { spec: { ingress: [{ fromCIDR: ["192.0.2.0/24"] }] } };
   const identity = (kind: string, of: string) => ({ apiVersion: `${of}/v1alpha1`, kind, metadata: { name: "x" } });

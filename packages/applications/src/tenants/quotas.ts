@@ -45,6 +45,11 @@ export function countedAs(name: string): string {
   return countedAsTheyAre.has(name) ? name : `limits.${name}`;
 }
 
+/** The key under which Kubernetes reports the use of a resource. Of extended resources and huge pages, it counts only requests. */
+function usageKey(name: string): string {
+  return isExtendedResource(name) || name.startsWith("hugepages-") ? `requests.${name}` : countedAs(name);
+}
+
 /** A resource that pods request, such as `nvidia.com/gpu`. The other names with a slash are keys of a ResourceQuota. */
 export function isExtendedResource(name: string): boolean {
   return name.includes("/") && !/^(?:count\/|requests\.|limits\.)|(?:^|\.)(?:k8s|kubernetes)\.io\//.test(name);
@@ -142,7 +147,7 @@ export async function quotaErrors(
       const limit = by?.quotas.get(name);
       if (by === undefined || limit === undefined) return [];
       const given = allocatedBy(by, tenants, name);
-      const used = sum(poolOf(by, tenants, name), ({ opens }) => usedIn(opens, countedAs(name), items));
+      const used = sum(poolOf(by, tenants, name), ({ opens }) => usedIn(opens, usageKey(name), items));
       const left = [given, used].reduce((rest, taken) => addQuantities(rest, negative(taken)), limit);
       if (compareQuantities(amount, left) <= 0) return [];
       const [requested, remaining, allowed, allocated, inUse] = [amount, left, limit, given, used].map(formatQuantity);

@@ -46,7 +46,24 @@ export const securityGroups: WritableViews = {
   store: storeGroup,
 };
 
+/**
+ * Cilium rejects a policy without rules, so a group that only has members gets an empty one. That rule allows nothing, and
+ * without the default denial it denies nothing either.
+ */
+function withPlaceholder(spec: JsonObject): JsonObject {
+  if (["ingress", "ingressDeny", "egress", "egressDeny"].some((list) => objectsAt(spec, list).length > 0)) return spec;
+  return { ...spec, ingress: [{}], enableDefaultDeny: { ...objectAt(spec, "enableDefaultDeny"), ingress: false } };
+}
+
+function withoutPlaceholder(spec: JsonObject): JsonObject {
+  const { ingress, enableDefaultDeny: _, ...rest } = spec;
+  const { ingress: deniesIngress, ...others } = objectAt(spec, "enableDefaultDeny");
+  if (deniesIngress !== false || !jsonEquals(ingress, [{}])) return spec;
+  return Object.keys(others).length === 0 ? rest : { ...rest, enableDefaultDeny: others };
+}
+
 function showGroup(policy: KubernetesObject): KubernetesObject {
+  const spec = withoutPlaceholder(objectAt(policy, "spec"));
   const { ownerReferences, finalizers } = policy.metadata;
   const attachments = shownAttachments(policy.metadata.annotations?.[attachmentsAnnotation]);
   return {
@@ -59,8 +76,8 @@ function showGroup(policy: KubernetesObject): KubernetesObject {
     },
     spec: {
       ...listed("attachments", attachments),
-      ...listed("ingress", objectsAt(policy, "spec", "ingress").map(showRule("from"))),
-      ...listed("egress", objectsAt(policy, "spec", "egress").map(showRule("to"))),
+      ...listed("ingress", objectsAt(spec, "ingress").map(showRule("from"))),
+      ...listed("egress", objectsAt(spec, "egress").map(showRule("to"))),
     },
   };
 }
@@ -127,22 +144,23 @@ function inCapitals(port: JsonObject): JsonObject {
 /** Preserves the policy's other fields and its unchanged rules, which others may have extended. */
 function storeGroup(sent: KubernetesObject, live?: KubernetesObject): KubernetesObject {
   const { name = "" } = sent.metadata;
+  const stored = withoutPlaceholder(objectAt(live, "spec"));
   const rules = (list: "ingress" | "egress", direction: Direction): readonly JsonObject[] => {
-    const [present, wanted] = [objectsAt(live, "spec", list), objectsAt(sent, "spec", list).map(storedRule(direction))];
+    const [present, wanted] = [objectsAt(stored, list), objectsAt(sent, "spec", list).map(storedRule(direction))];
     const isTheSame = jsonEquals(present.map(showRule(direction)), wanted.map(showRule(direction)));
     return isTheSame ? present : wanted;
   };
-  const { egress: _, ...spec } = objectAt(live, "spec");
+  const { egress: _, ...spec } = stored;
   return {
     apiVersion: formatApiVersion(policyKind.group, policyKind.version),
     kind: policyKind.kind,
     metadata: storedMetadata(sent, live?.metadata),
-    spec: {
+    spec: withPlaceholder({
       ...spec,
       endpointSelector: { matchLabels: { [membershipPrefix + name]: "" } },
-      ingress: rules("ingress", "from"), // also when it is empty: a policy must have a section of rules
+      ingress: rules("ingress", "from"), // also when it is empty, as Cozystack writes it
       ...listed("egress", rules("egress", "to")),
-    },
+    }),
   };
 }
 
