@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import { ApiStatusError, type JsonObject, type KubeClient } from "@slipway/objects";
+import { forbidden, type JsonObject, type KubeClient } from "@slipway/objects";
 import { expect } from "vitest";
 import { configMap } from "../deploy-contract.ts";
 import { patched, type Shop, type ShopTest, secret } from "./shop.ts";
@@ -105,7 +105,7 @@ export function otherTools(test: ShopTest): void {
 
   test("a member is not pruned while its release cannot be read", async ({ shop }) => {
     await shop.apply([stays, moved(helmMark)]);
-    const refusal = new ApiStatusError({ code: 403, reason: "Forbidden", message: "secrets is forbidden" });
+    const refusal = forbidden({ group: "", resource: "secrets" }, "", "no role allows it");
     const client: KubeClient = {
       ...shop.client,
       listMetadata: (kind, options) =>
