@@ -26,6 +26,7 @@ import { withoutSecretValues } from "@slipway/objects/secrets";
 import { withKappLabels } from "../inventory/owners.ts";
 import { findVersion } from "../live/definitions.ts";
 import { cutValues, explain, judge } from "../live/verdict.ts";
+import { withoutAllocated } from "../model/allocated.ts";
 import type { Change } from "../model/change.ts";
 import { compareStates } from "../model/compare.ts";
 import { conflictsOf, type Resolution, resolveConflicts } from "../model/conflicts.ts";
@@ -214,7 +215,7 @@ async function preview({ answer, body }: Attempt, update: Update, context: Exami
   const stale = findStaleDefaults(target, live, replaced);
   if (ApiStatusError.isApiStatusError(answer)) return examineRefusal(answer, body, stale, update, context);
   if (stale.length === 0 && former.length === 0) return { next: answer, removes: [] };
-  const next = former.length === 0 ? answer : afterTakeOver(answer, live, takeOver);
+  const next = former.length === 0 ? answer : withoutAllocated(afterTakeOver(answer, live, takeOver), [live, body]);
   const { managedFields: _, ...metadata } = next.metadata;
   const outcome =
     stale.length > 0
