@@ -298,7 +298,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "steps.ts",
     "deletion",
     "instance-pass.ts instance-memory.ts",
-    "job-turns.ts",
+    "job-slot.ts",
     "actions",
     "hooks",
     "prune",

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
-import { rows } from "../packages/kinds/src/instances/status/wording.ts";
+import { findingRows } from "../packages/kinds/src/instances/status/wording.ts";
 
 const root = resolve(import.meta.dirname, "..");
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
@@ -33,7 +33,7 @@ test("the reasons of instances and kinds have their rows", () => {
 });
 
 test("a reason that instances and kinds share has a row for each", () => {
-  const ofInstances = Object.values(rows).flatMap(({ stalls, waits }) => stalls ?? waits ?? []);
+  const ofInstances = Object.values(findingRows).flatMap(({ stalls, waits }) => stalls ?? waits ?? []);
   expect([...rowsUnder("Reasons of an instance")]).toEqual(expect.arrayContaining(["Ready", ...ofInstances]));
   const ofKinds = ["Ready", "NotOwned", "NotAllowed", "Waiting", "Deleting"];
   expect([...rowsUnder("Reasons of a kind")]).toEqual(expect.arrayContaining(ofKinds));
@@ -47,7 +47,7 @@ test("the gates of a rollout have their rows", () => {
 test("the findings have their rows", () => {
   const ofConditions = rowsUnder("Reasons of an instance");
   // Unwatched only sets a timer, and is never stored.
-  const stored = Object.keys(rows).filter((reason) => reason !== "Unwatched");
+  const stored = Object.keys(findingRows).filter((reason) => reason !== "Unwatched");
   expect(rowsUnder("Findings")).toEqual(new Set(stored.filter((reason) => !ofConditions.has(reason))));
 });
 

@@ -4,9 +4,9 @@ import {
   controllerObjects,
   controllerSet,
   installedFormat,
+  noProtectionWarning,
   protectionObjects,
   servesProtection,
-  withoutProtection,
 } from "@slipway/kinds/definitions";
 import {
   type Compiled,
@@ -93,7 +93,7 @@ export async function preparePart(
     throw new SlipwayError(message, { code: "USAGE" });
   }
   if (memberAt(values, "protection", "enabled") && !servesProtection(kinds)) {
-    warn(withoutProtection);
+    warn(noProtectionWarning);
     values = { ...values, protection: { enabled: false } };
   }
   if (part === "controller" && !memberAt(values, "protection", "enabled") && servesProtection(kinds)) {

@@ -16,6 +16,6 @@ export { installedFormat } from "./definition/format.ts";
 export { hashOf } from "./definition/hash.ts";
 export { type KindDefinition, kindDefinitionKind, kindsNamespace, kindUser } from "./definition/kind-definition.ts";
 export { formatKey, instanceLabel, isNameOf, kindLabel, simulatedAnnotation } from "./definition/names.ts";
-export { protectionObjects, servesProtection, withoutProtection } from "./definition/protection-policy.ts";
+export { noProtectionWarning, protectionObjects, servesProtection } from "./definition/protection-policy.ts";
 export { instanceIdOf } from "./record/parent.ts";
 export { isPaused } from "./release/stored/instance.ts";

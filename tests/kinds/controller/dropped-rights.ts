@@ -1,7 +1,7 @@
 /** A definition has to serve the code that still runs. `republish` stands for a sync, which no plan precedes. */
 import { type KindDefinition, kindsNamespace, previewKind, undoRollout } from "@slipway/kinds/controller";
 import { savedAnnotation } from "@slipway/kinds/definitions";
-import { findUndone } from "@slipway/kinds/operations";
+import { findUndoScope } from "@slipway/kinds/operations";
 import type { JsonObject } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { kinds, type Live, type Platform, type PublishedKind, patience } from "../support/platform.ts";
@@ -75,7 +75,7 @@ export function servedCodeCases(open: () => Platform): void {
     await complete(app, { config: { uses: "services", release: 7 } });
     await app.reach(await app.republish({ ...withoutServices, config: next }), notAllowed, "New code waits");
     const access = { client: open().admin, signal: new AbortController().signal };
-    await expect(findUndone(app.ref.name, {}, access)).rejects.toThrow("its new code has reached no instance");
+    await expect(findUndoScope(app.ref.name, {}, access)).rejects.toThrow("its new code has reached no instance");
   });
 
   test("a revision that an earlier release has stored is served too", async () => {

@@ -302,7 +302,7 @@ const faults: readonly Fault[] = [
   },
   {
     name: "a late hook ends the action",
-    file: "kinds/src/instances/job-turns.ts",
+    file: "kinds/src/instances/job-slot.ts",
     text: "const { live, recheckMs } = wait;",
     becomes:
       "const { live, recheckMs } = wait; if (live && context.waitedMs > 15_000) await actions.objects.delete(live);",

@@ -1,5 +1,5 @@
 import { refuseHelmRelease } from "@slipway/install";
-import { releaseAccounts } from "@slipway/kinds/operations";
+import { unprotectAccounts } from "@slipway/kinds/operations";
 import type { KubeClient } from "@slipway/objects";
 import { Option } from "commander";
 import type { CliCommand } from "../command.ts";
@@ -32,7 +32,7 @@ export const uninstallCommand: CliCommand = {
 };
 
 async function leaveKinds(client: KubeClient, host: CliHost): Promise<void> {
-  const names = await releaseAccounts(client, host.interrupted);
+  const names = await unprotectAccounts(client, host.interrupted);
   if (names.length === 0) return;
   host.stderr.write(
     `warning: these kinds stay: ${names.join(", ")}. Deleting them, their roles or their instances waits for a controller, ` +

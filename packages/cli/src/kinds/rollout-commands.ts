@@ -3,7 +3,7 @@
 import { connect } from "@slipway/deploy/node";
 import {
   approveKind,
-  findUndone,
+  findUndoScope,
   pauseKind,
   printable,
   type RolloutChange,
@@ -40,7 +40,7 @@ const planLimitMs = 8_000;
 export async function runUndo(name: string, flags: RolloutFlags, host: CliHost): Promise<ExitCode> {
   await using client = await connect(connectOptions(flags, host));
   const deciding = asDecider(client, host);
-  const scope = await findUndone(name, flags, { client, signal: host.interrupted });
+  const scope = await findUndoScope(name, flags, { client, signal: host.interrupted });
   const verifyAgain = noteFailures(
     scope.undone.map(({ metadata }) => metadata.name ?? ""),
     client,

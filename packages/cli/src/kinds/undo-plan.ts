@@ -1,6 +1,6 @@
 /** What `slipway kinds undo` costs, and what it does not take back. */
 import type { InstancePreview } from "@slipway/kinds/controller";
-import { type findUndone, printable } from "@slipway/kinds/operations";
+import { type findUndoScope, printable } from "@slipway/kinds/operations";
 import { byCodeUnit, type KubeClient, textAt } from "@slipway/objects";
 import { abortScope, pause, untilAborted } from "@slipway/objects/cluster";
 import { foldTexts } from "@slipway/objects/facts";
@@ -9,7 +9,7 @@ import { listSome } from "./format-preview.ts";
 import { openRenderer } from "./renderer.ts";
 import { detailsOf, type Subject, summariesOf } from "./subjects.ts";
 
-type Scope = Awaited<ReturnType<typeof findUndone>>;
+type Scope = Awaited<ReturnType<typeof findUndoScope>>;
 
 interface KindPlan {
   readonly instances: InstancePreview[];

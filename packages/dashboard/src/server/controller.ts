@@ -1,5 +1,5 @@
 import { controllerLease, kindDefinitionKind } from "@slipway/kinds/definitions";
-import { isHeld } from "@slipway/kinds/operations";
+import { hasLeader } from "@slipway/kinds/operations";
 import type { KubeClient } from "@slipway/objects";
 import { ifAllowed } from "./events.ts";
 
@@ -9,6 +9,6 @@ const leaseRef = { group: "coordination.k8s.io", version: "v1", kind: "Lease", .
 export async function isControllerAbsent(client: KubeClient, signal: AbortSignal): Promise<boolean> {
   if (!(await client.kinds({ signal })).some(({ group }) => group === kindDefinitionKind.group)) return false;
   const lease = await ifAllowed(client.get(leaseRef, { signal }));
-  if (lease === null || isHeld(lease, new Date())) return false;
+  if (lease === null || hasLeader(lease, new Date())) return false;
   return (await ifAllowed(client.listMetadata(kindDefinitionKind, { signal })))?.items.length !== 0;
 }

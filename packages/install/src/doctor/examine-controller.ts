@@ -15,7 +15,7 @@ import {
 import {
   countInstances,
   findUnpublishedKinds,
-  isHeld,
+  hasLeader,
   printable,
   readServedInstances,
   stateOf,
@@ -67,7 +67,7 @@ async function leaseProblem({ client, now }: Installation): Promise<string | und
   const holder = printable(textAt(lease, "spec", "holderIdentity"));
   if (holder === "") return "nobody holds it";
   const renewed = textAt(lease, "spec", "renewTime");
-  if (isHeld(lease, now)) return undefined;
+  if (hasLeader(lease, now)) return undefined;
   return `${holder} has not renewed it${renewed === "" ? "" : ` since ${renewed}`}`;
 }
 
@@ -151,7 +151,7 @@ async function checkConditions({ metadata, spec }: KindDefinition, client: KubeC
 /** Goes by the controller that leads, because an image's name need not tell its version. */
 async function checkVersion({ client, now, version }: Installation): Promise<Finding[]> {
   const lease = await client.get(leaseRef);
-  if (version === undefined || lease === undefined || !isHeld(lease, now)) return [];
+  if (version === undefined || lease === undefined || !hasLeader(lease, now)) return [];
   const named = versionOfHolder(textAt(lease, "spec", "holderIdentity"));
   // The controller of `slipway dev` is part of its server.
   const embedded = named ? undefined : /-slipway\.(.+)/.exec((await serverVersionOf(client, {})) ?? "")?.[1];

@@ -3,8 +3,8 @@ import {
   controllerName,
   controllerObjects,
   kindsNamespace,
+  noProtectionWarning,
   protectionObjects,
-  withoutProtection,
 } from "@slipway/kinds/definitions";
 import type { JsonObject } from "@slipway/objects";
 import { readYaml } from "@slipway/objects/yaml";
@@ -64,7 +64,7 @@ export const controllerChart: PartChart = {
   ],
   prelude: `{{- if ne .Release.Namespace "${kindsNamespace}" }}{{ fail "${advice}" }}{{ end }}
 {{- if ${lacksPolicies} }}{{ $_ := set $values.protection "enabled" false }}{{ end }}`,
-  notes: `{{ if ${lacksPolicies} }}Warning: ${withoutProtection}\n{{ else if ${isUnprotected} }}Warning: ${protectionStays}\n{{ end }}To check the installation, run: slipway doctor`,
+  notes: `{{ if ${lacksPolicies} }}Warning: ${noProtectionWarning}\n{{ else if ${isUnprotected} }}Warning: ${protectionStays}\n{{ end }}To check the installation, run: slipway doctor`,
 };
 
 /** Definitions and instances outlive the installation, so their CRD and their protection do too. */

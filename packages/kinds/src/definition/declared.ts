@@ -12,23 +12,23 @@ const format = 1;
 /** The record of the rollout has to fit into the same object's annotations. */
 const maxSchemaLength = 32 * 1024;
 
-export interface Declared {
+export interface Declaration {
   readonly rights: Rights;
   /** The schema of the status. Absent if it is very large, or if an earlier release has stored the revision. */
   readonly status?: JsonObject | undefined;
 }
 
-export function declaredBy(spec: KindSpec): Declared {
+export function declaredBy(spec: KindSpec): Declaration {
   const { status = {} } = spec.schema;
   return { rights: rightsOf(spec), status: formatJson(status).length > maxSchemaLength ? undefined : status };
 }
 
-export function formatDeclared(declared: Declared): string {
+export function formatDeclared(declared: Declaration): string {
   return formatJson(sortMembers({ format, ...declared }));
 }
 
 /** Returns `undefined` if the revision has no such annotation, or one in another format. */
-export function declaredOf(stored: KubernetesObject): Declared | undefined {
+export function declaredOf(stored: KubernetesObject): Declaration | undefined {
   const { format: found, rights, status } = jsonAnnotationOf(stored, declaredAnnotation) ?? {};
-  return found === format ? ({ rights, status } as Declared) : undefined; // only the controller writes it
+  return found === format ? ({ rights, status } as Declaration) : undefined; // only the controller writes it
 }

@@ -57,7 +57,7 @@ export function formatHistory(definition: KubernetesObject, entries: readonly Hi
   return entries.length === 0 ? undefined : { format: historyFormat, entries: entries.slice(-keptEntries) };
 }
 
-export function newEntry(
+export function newHistoryEntry(
   event: HistoryEntry["event"],
   revisions: readonly string[],
   origin: Origin,

@@ -80,4 +80,4 @@ export function servesProtection(kinds: readonly ApiResource[]): boolean {
   return kinds.some((each) => each.group === group && each.version === version && each.kind === protectionBinding.kind);
 }
 
-export const withoutProtection: string = `the label ${protectedLabel} protects nothing in this cluster, because its policy needs Kubernetes 1.30 and is left out. Install again after an upgrade.`;
+export const noProtectionWarning: string = `the label ${protectedLabel} protects nothing in this cluster, because its policy needs Kubernetes 1.30 and is left out. Install again after an upgrade.`;

@@ -31,7 +31,7 @@ export function droppedRights(before: Rights, after: Rights): readonly Right[] {
 }
 
 /** The entries of both, with those of `first` in their places. */
-export function unionOf(first: Rights, second: Rights): Rights {
+export function unionOfRights(first: Rights, second: Rights): Rights {
   const both = <Entry>(a?: readonly Entry[], b?: readonly Entry[]): readonly Entry[] | undefined =>
     a && b ? [...new Map([...a, ...b].map((each) => [JSON.stringify(each), each])).values()] : (a ?? b);
   return {

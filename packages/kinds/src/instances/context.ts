@@ -6,7 +6,7 @@ import type { ReconcileOutcome } from "../definition/outcome.ts";
 import type { Revision } from "../definition/revision.ts";
 import { type ChildRecords, indexChildren, recordedChildren } from "../record/children.ts";
 import type { VerificationRequest } from "../record/verifications.ts";
-import type { WasFree } from "./cache/free-names.ts";
+import type { WasNameFree } from "./cache/free-names.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
 import { type Asker, type Cause, causeOf } from "./cause/pass-cause.ts";
 import { InstanceWriter } from "./cluster/instance-writer.ts";
@@ -16,7 +16,7 @@ import { restoredChildren } from "./restore/backup-record.ts";
 import { isSecretOf } from "./secrets/generated-secret.ts";
 
 /** What differs between a pass, a preview and a deletion. */
-interface Occasion {
+interface PassOptions {
   /** Reads pods and events, to which the kind may have no rights. */
   readonly reader: Reader;
   /** How long the instance has waited for its children with this spec and this revision, in milliseconds. @default 0 */
@@ -24,7 +24,7 @@ interface Occasion {
   /** The last states of Jobs that were deleted since the previous pass. @default none */
   readonly deleted?: readonly KubernetesObject[] | undefined;
   /** A child whose name was free is not read. Its creation fails if the name has been taken since. @default all are read */
-  readonly wasFree?: WasFree | undefined;
+  readonly wasFree?: WasNameFree | undefined;
   /** How many children are worked on at once. @default 16 */
   readonly concurrency?: number | undefined;
   /** For a plan: whether to examine another's object as if it had been adopted. @default never */
@@ -36,10 +36,10 @@ interface Occasion {
   /** @default a new one */
   readonly writer?: InstanceWriter;
   /** Absent until a new leader has read the instance's release. */
-  readonly verifying?: Verifying | undefined;
+  readonly verifying?: RequestedVerifications | undefined;
 }
 
-export interface Verifying {
+export interface RequestedVerifications {
   readonly request: VerificationRequest | undefined;
   /** It has the verifications that the instance's own revision lacks. */
   readonly latest: Revision | undefined;
@@ -53,7 +53,7 @@ export interface UpcomingValues {
 }
 
 /** What every step has at hand once an instance is rendered. `cached` leaves out the generated Secret. */
-export interface PassContext extends RenderRequest, Occasion {
+export interface PassContext extends RenderRequest, PassOptions {
   readonly rendered: Rendered;
   readonly kind: RunningKind;
   /** It has the kind's own rights. */
@@ -75,16 +75,16 @@ export function createContext(
   request: RenderRequest,
   rendered: Rendered,
   kind: RunningKind,
-  occasion: Occasion,
+  options: PassOptions,
 ): PassContext {
   const { parent, revision, cached } = request;
   const { object: instance } = parent;
   const { childClient, host, signal } = kind.options;
   return {
     ...request,
-    ...occasion,
-    concurrency: occasion.concurrency ?? 16,
-    writer: occasion.writer ?? new InstanceWriter(instance, kind),
+    ...options,
+    concurrency: options.concurrency ?? 16,
+    writer: options.writer ?? new InstanceWriter(instance, kind),
     rendered,
     kind,
     client: childClient,
@@ -106,8 +106,8 @@ export function noteWritten(object: KubernetesObject, { kind, written }: PassCon
 export async function renderContext(
   request: RenderRequest,
   kind: RunningKind,
-  occasion: Occasion,
+  options: PassOptions,
 ): Promise<PassContext | ReconcileOutcome> {
   const rendered = await renderInstance(request, kind);
-  return "state" in rendered ? rendered : createContext(request, rendered, kind, occasion);
+  return "state" in rendered ? rendered : createContext(request, rendered, kind, options);
 }

@@ -12,7 +12,7 @@ import type { TreeView } from "../release/decide/tree-view.ts";
 import { hasUnseenEdit } from "../release/stored/instance.ts";
 import type { KindRevisions } from "../release/stored/revisions.ts";
 import { openWaveOf } from "../release/stored/rollout-status.ts";
-import { Contest } from "./apply/contested-fields.ts";
+import { ContestedFields } from "./apply/contested-fields.ts";
 import { FreeNames } from "./cache/free-names.ts";
 import { unpack } from "./cache/packed-object.ts";
 import type { PassInputs } from "./cache/pass-cache.ts";
@@ -20,16 +20,16 @@ import { readAhead } from "./cache/read-ahead.ts";
 import { type KindOptions, type KindState, RunningKind } from "./cache/running-kind.ts";
 import { SeenDeletions } from "./cache/seen-deletions.ts";
 import { announceCollected } from "./deletion/deleted-data.ts";
-import { sweep } from "./deletion/sweep.ts";
+import { sweepLeftovers } from "./deletion/sweep.ts";
 import { InstanceMemories } from "./instance-memory.ts";
 import type { InstancePass } from "./instance-pass.ts";
 import { reconcileInstance } from "./pass.ts";
 import { type DeclinedUndo, declineUndo, dueReturnOf } from "./plan/decline-undo.ts";
-import { type Report, reportInstance } from "./report-instance.ts";
+import { type InstanceReport, reportInstance } from "./report-instance.ts";
 import { formatFindings } from "./status/store-findings.ts";
 import { delayAfterFailure, delayWhileWaiting, waitedBy } from "./timing.ts";
 import { findTransition, type Transition } from "./transition.ts";
-import { upcomingRevisionOf } from "./unique/upcoming-values.ts";
+import { nextMarkingRevision } from "./unique/upcoming-values.ts";
 
 export interface InstanceControllerOptions extends KindOptions {
   readonly workers: number;
@@ -246,7 +246,7 @@ export class InstanceController implements AsyncDisposable {
 
   /** Returns the delay until the next pass over the instance, if one is needed although nothing changes. */
   async #reconcile(key: string): Promise<number | undefined> {
-    if (key.startsWith(sweepPrefix)) return void (await sweep(key.slice(sweepPrefix.length), this.kind));
+    if (key.startsWith(sweepPrefix)) return void (await sweepLeftovers(key.slice(sweepPrefix.length), this.kind));
     for (const collection of this.#deletions.takeCollections(key)) await announceCollected(collection, this.kind);
     if (!this.kind.isListing) return this.#takePass(key);
     using objects = this.#early.has(key) ? await readAhead(key, this.kind) : undefined;
@@ -258,7 +258,7 @@ export class InstanceController implements AsyncDisposable {
     const loaded = this.#load(key, declined);
     const id = loaded?.parent.labels[instanceLabel] ?? instanceIdOf(parseKey(key), this.kind.name);
     this.#options.onSeen(id);
-    if (loaded === undefined) return void (await sweep(id, this.kind));
+    if (loaded === undefined) return void (await sweepLeftovers(id, this.kind));
     const patienceMs =
       this.#trees === undefined && isNewlyNested(loaded.instance)
         ? this.watchesChangedAtMs + treesPatienceMs - loaded.startMs
@@ -274,7 +274,7 @@ export class InstanceController implements AsyncDisposable {
     // A new spec or revision gets a fresh start, without the delays that the old one has earned.
     if (pass.isNew) {
       pass.memory.failures = 0;
-      pass.memory.contest = new Contest();
+      pass.memory.contest = new ContestedFields();
     }
     this.#passes += 1;
     const found = await reconcileInstance(pass).finally(() => {
@@ -318,7 +318,7 @@ export class InstanceController implements AsyncDisposable {
     const revision =
       declined?.revision ?? revisions.get(revisionFor(instance, this.#assigned, [...revisions.keys()], inTree));
     const stable = deletionTimestamp === undefined ? undefined : revisions.get(this.#assigned.stable);
-    const upcoming = upcomingRevisionOf(revision, this.#assigned, kind.state.definition, this.reservedFor);
+    const upcoming = nextMarkingRevision(revision, this.#assigned, kind.state.definition, this.reservedFor);
     const isNew =
       textAt(instance, "status", "revision") !== revision?.name ||
       conditionOf(instance, "Ready")?.observedGeneration !== generation;
@@ -367,7 +367,7 @@ export class InstanceController implements AsyncDisposable {
   }
 
   /** Remembers a finished pass, and returns the delay until the next. */
-  #schedule(pass: LoadedPass & InstancePass, report: Report, written: KubernetesObject): number | undefined {
+  #schedule(pass: LoadedPass & InstancePass, report: InstanceReport, written: KubernetesObject): number | undefined {
     const { memory, startMs } = pass;
     const nowMs = this.#options.host.now().getTime();
     // For a moment after an upgrade, the API server may still prune by the CRD's earlier schema.
@@ -399,7 +399,7 @@ function inputsOf(pass: LoadedPass, objects: readonly KubernetesObject[], writte
   };
 }
 
-function delayAfter(report: Report, { memory, waitedMs, kind }: LoadedPass): number | undefined {
+function delayAfter(report: InstanceReport, { memory, waitedMs, kind }: LoadedPass): number | undefined {
   const { outcome, polls, recheckMs = Number.POSITIVE_INFINITY } = report;
   const atMost = (delayMs: number): number => Math.max(Math.min(delayMs, recheckMs), 1);
   if (polls && outcome.reason === "Waiting") return atMost(delayWhileWaiting(waitedMs, kind.deadlineMs));

@@ -3,7 +3,7 @@ import type { KubernetesObject } from "@slipway/objects";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { parseKey } from "../definition/names.ts";
 import { instanceIdOf, parentOf } from "../record/parent.ts";
-import { Contest } from "./apply/contested-fields.ts";
+import { ContestedFields } from "./apply/contested-fields.ts";
 import { PassCache, RenderCache } from "./cache/pass-cache.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
 import type { AppliedReads } from "./render/applied-reads.ts";
@@ -20,7 +20,7 @@ export interface InstanceMemory {
   readonly renderCache: RenderCache<{ readonly rendered: Rendered; readonly secrets: SecretValues }>;
   /** The Jobs that were deleted since the last pass, in their last state. */
   readonly deletedJobs: KubernetesObject[];
-  contest: Contest;
+  contest: ContestedFields;
   readonly faults: FaultTimer;
   /** The number of passes in a row that have failed. */
   failures: number;
@@ -67,7 +67,7 @@ export class InstanceMemories {
       passCache: new PassCache(),
       renderCache: new RenderCache(),
       deletedJobs: [],
-      contest: new Contest(),
+      contest: new ContestedFields(),
       faults: new FaultTimer(),
       failures: 0,
       lookupChanges: 0,

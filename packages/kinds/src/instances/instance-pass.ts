@@ -3,11 +3,11 @@ import type { KubernetesObject } from "@slipway/objects";
 import type { Revision } from "../definition/revision.ts";
 import type { Finding } from "../record/findings.ts";
 import type { TreeNote } from "../record/revision-change.ts";
-import type { WasFree } from "./cache/free-names.ts";
+import type { WasNameFree } from "./cache/free-names.ts";
 import type { RenderInputs } from "./cache/pass-cache.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
 import type { SeenDeletion } from "./cache/seen-deletions.ts";
-import type { Verifying } from "./context.ts";
+import type { RequestedVerifications } from "./context.ts";
 import type { InstanceMemory } from "./instance-memory.ts";
 
 /** What every step of one pass over an instance has at hand. */
@@ -26,7 +26,7 @@ export interface InstancePass {
   readonly latest: string;
   /** When the update to it is due, or `""` if there is nothing to say. Absent until a new leader knows. */
   readonly due?: string | undefined;
-  readonly verifying?: Verifying | undefined;
+  readonly verifying?: RequestedVerifications | undefined;
   /** Says how the instance's tree stands, if it is in one. */
   readonly treeOf?: (() => TreeNote | undefined) | undefined;
   /** Whether the spec or the revision has changed since the last report. */
@@ -39,7 +39,7 @@ export interface InstancePass {
   readonly objects: Map<string | undefined, KubernetesObject>;
   /** How long the instance has waited for its children with this spec and this revision, in milliseconds. */
   readonly waitedMs: number;
-  readonly wasFree: WasFree | undefined;
+  readonly wasFree: WasNameFree | undefined;
   readonly reader: () => Reader;
   /** How many requests the pass may have under way at once. */
   readonly concurrency: () => number;

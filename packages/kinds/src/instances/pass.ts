@@ -7,7 +7,7 @@ import type { Revision } from "../definition/revision.ts";
 import { isMarkedFor } from "../record/adoption-marks.ts";
 import type { Finding, Findings } from "../record/findings.ts";
 import { isPaused } from "../release/stored/instance.ts";
-import { bytesRead, isCurrent } from "../render/read-record.ts";
+import { areReadsCurrent, bytesRead } from "../render/read-record.ts";
 import { describeReverts } from "./apply/describe-reverts.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
 import { faultOf, isRetriedSilently } from "./cluster/faults.ts";
@@ -15,7 +15,7 @@ import { createContext, noteWritten, type PassContext } from "./context.ts";
 import { childrenFinalizer, finalizeInstance } from "./deletion/delete-instance.ts";
 import { prepareDeletion } from "./deletion/prepare-deletion.ts";
 import { mirrorProtection } from "./deletion/protected-by.ts";
-import { sweepEarlier } from "./deletion/sweep.ts";
+import { sweepEarlierInstance } from "./deletion/sweep.ts";
 import type { InstancePass } from "./instance-pass.ts";
 import { adoptChildren } from "./ownership/adopt-children.ts";
 import { takeFromAbove } from "./ownership/hand-down.ts";
@@ -24,10 +24,10 @@ import { settleSecondOwner } from "./ownership/second-owner.ts";
 import { refuseName } from "./plan/refuse-name.ts";
 import { leavesNamespaceOpen, objectsIfNamespaces } from "./prune/left-behind.ts";
 import { matchingStatus } from "./render/applied-reads.ts";
-import { listsAll } from "./render/extent.ts";
+import { listsAllChildren } from "./render/extent.ts";
 import { knownStateOf, type Rendered, renderInstance } from "./render/render-instance.ts";
 import type { RenderRequest } from "./render/render-request.ts";
-import type { Report } from "./report-instance.ts";
+import type { InstanceReport } from "./report-instance.ts";
 import { inheritSecret } from "./restore/former-secret.ts";
 import { inheritRecord } from "./restore/nested-records.ts";
 import { ownRestoredChildren, reclaimChildren } from "./restore/reclaim-children.ts";
@@ -37,22 +37,22 @@ import { findLostRight } from "./status/lost-rights.ts";
 import { findNewRevisions } from "./status/new-revisions.ts";
 import { rankFindings, showsOwnStatus } from "./status/rank-findings.ts";
 import { foreignAmong } from "./status/refusals.ts";
-import { findRemedies, lastingFindingsOf, maskFinding } from "./status/store-findings.ts";
-import { findingOf, informs } from "./status/wording.ts";
+import { lastingFindingsOf, maskFinding, remediesOfNested } from "./status/store-findings.ts";
+import { findingOf, onlyInforms } from "./status/wording.ts";
 import { runSteps, type StepResults } from "./steps.ts";
-import { unwatched } from "./timing.ts";
+import { unwatchedFinding } from "./timing.ts";
 import { findUpcomingValues } from "./unique/upcoming-values.ts";
 
-interface PassResult extends Pick<Report, "own" | "record" | "applied" | "actions"> {
+interface PassResult extends Pick<InstanceReport, "own" | "record" | "applied" | "actions"> {
   readonly findings: Findings;
   /** What must be masked in the findings. @default nothing */
   readonly secrets?: SecretValues;
 }
 
 /** Returns `undefined` if there is nothing to report, for example because the instance is gone. */
-export async function reconcileInstance(pass: InstancePass): Promise<Report | undefined> {
+export async function reconcileInstance(pass: InstancePass): Promise<InstanceReport | undefined> {
   const { instance, parent, objects, waitedMs, kind } = pass;
-  if ((await mirrorProtection(pass)) || (await sweepEarlier(pass))) return undefined;
+  if ((await mirrorProtection(pass)) || (await sweepEarlierInstance(pass))) return undefined;
   if (await renewOwners(parent, objects.values(), kind)) return undefined;
   const result = await (instance.metadata.deletionTimestamp === undefined ? advanceAndOwn(pass) : finalize(pass));
   if (result === undefined) return undefined;
@@ -67,7 +67,7 @@ export async function reconcileInstance(pass: InstancePass): Promise<Report | un
 async function advanceAndOwn(pass: InstancePass): Promise<PassResult | undefined> {
   const { instance, parent, revision, objects, kind } = pass;
   const result = await advance(pass);
-  const unowned = (await ownRestoredChildren(parent, kind)) ? [unwatched] : [];
+  const unowned = (await ownRestoredChildren(parent, kind)) ? [unwatchedFinding] : [];
   const unshared = await settleSecondOwner(parent, objects.values(), result?.record, kind);
   if (result === undefined) return undefined;
   const lasting = result.record
@@ -101,7 +101,7 @@ async function finalize(pass: InstancePass): Promise<PassResult | undefined> {
   try {
     const findings = await finalizeInstance(pass, secrets);
     const going = [...objects.values()].filter(({ metadata }) => metadata.deletionTimestamp);
-    return findings && { findings: [...findings, ...findRemedies({ parent, cached: going })], secrets };
+    return findings && { findings: [...findings, ...remediesOfNested({ parent, cached: going })], secrets };
   } catch (error) {
     const message = messageOf(error, kind);
     return { findings: [{ reason: "Deleting", message, recheckMs: 10_000 }], secrets };
@@ -172,9 +172,9 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
   const { reads, changed, unlisted } = rendered;
   const deleted = [...memory.deletedJobs];
   // A partial render leaves children of two renders, which no record describes.
-  memory.applied = listsAll(rendered) ? request.applied && { ...request.applied, changed } : undefined;
-  const occasion = { reader: pass.reader(), concurrency: pass.concurrency(), deleted, waitedMs, wasFree, verifying };
-  const context = createContext(request, rendered, kind, occasion);
+  memory.applied = listsAllChildren(rendered) ? request.applied && { ...request.applied, changed } : undefined;
+  const passOptions = { reader: pass.reader(), concurrency: pass.concurrency(), deleted, waitedMs, wasFree, verifying };
+  const context = createContext(request, rendered, kind, passOptions);
   const unusable = await refuseName(context);
   if (unusable !== undefined) return { findings: [unusable] };
   await saveGenerated(context);
@@ -186,7 +186,7 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
 
   // The pass's own writes need another pass only if they change something that the render has read.
   const written = new Map([...objects, ...context.written.map((each) => [each.metadata.uid, each] as const)]);
-  if (isCurrent(reads, knownStateOf({ ...request, cached: [...written.values()] }))) {
+  if (areReadsCurrent(reads, knownStateOf({ ...request, cached: [...written.values()] }))) {
     for (const [uid, object] of written) objects.set(uid, object);
   }
   if (done === undefined) return { findings };
@@ -202,7 +202,7 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
     own: showsOwnStatus(findings) ? rendered.status : undefined,
     record,
     actions,
-    applied: listsAll(rendered) ? { reconciled: record.reconciled, reads, unlisted } : undefined,
+    applied: listsAllChildren(rendered) ? { reconciled: record.reconciled, reads, unlisted } : undefined,
   };
 }
 
@@ -226,7 +226,7 @@ async function runTakingOver(context: PassContext): Promise<StepResults> {
   const left = foreignAmong(done?.problems ?? []);
   if (left.length > 0 && left.every((live) => isMarkedFor(live, parent))) {
     const adoption = await adoptChildren({ ...context, parent: { ...parent, object: writer.instance } });
-    return { done, findings: [...adoption, ...findings.filter(informs)] };
+    return { done, findings: [...adoption, ...findings.filter(onlyInforms)] };
   }
   const isListedAbove = ({ reason }: Finding): boolean => reason === "NotOwned" && handover === "listed";
   return { done, findings: findings.map((each) => (isListedAbove(each) ? { ...each, fault: "handover" } : each)) };

@@ -19,14 +19,14 @@ import { conditionsFor, isTooLarge, writeStatus } from "./conditions.ts";
 import { withProtection } from "./deletion/protection.ts";
 import type { InstancePass } from "./instance-pass.ts";
 import type { AppliedReads } from "./render/applied-reads.ts";
-import { saveRecord } from "./restore/backup-record.ts";
+import { saveBackupRecord } from "./restore/backup-record.ts";
 import { type ActionReport, withActions } from "./status/action-status.ts";
 import type { Ranking } from "./status/rank-findings.ts";
 import { formatFindings } from "./status/store-findings.ts";
-import { findingOf, informs } from "./status/wording.ts";
+import { findingOf, onlyInforms } from "./status/wording.ts";
 
 /** What one pass over an instance has found. */
-export interface Report extends Ranking {
+export interface InstanceReport extends Ranking {
   /** The author's fields. @default those of the previous pass stay */
   readonly own?: JsonObject | undefined;
   /** `children` and `reconciled`, where they change. */
@@ -46,7 +46,7 @@ export interface Report extends Ranking {
  */
 export async function reportInstance(
   instance: KubernetesObject,
-  report: Report | undefined,
+  report: InstanceReport | undefined,
   pass: Omit<InstancePass, "objects">,
 ): Promise<KubernetesObject> {
   const { kind } = pass;
@@ -64,7 +64,7 @@ export async function reportInstance(
   const status = { ...found, ...(revisionChange && { revisionChange }) };
   // The record is written first, so that a backup has it. A restored one is needed until the instance has been ready.
   const restored = restoredRecordOf(instance);
-  const noted = await saveRecord(instance, status, kind, restored);
+  const noted = await saveBackupRecord(instance, status, kind, restored);
   let written: KubernetesObject | undefined;
   try {
     written = await writeStatus(noted, status, client, { signal, guard: "uid" });
@@ -78,7 +78,7 @@ export async function reportInstance(
   if (written === undefined) return instance;
   if (written !== noted) kind.instances.wrote(written);
   if (restored !== undefined && conditionOf(written, "Ready")?.status === "True")
-    await saveRecord(written, status, kind);
+    await saveBackupRecord(written, status, kind);
   if (written === noted) return instance;
   if (hasMoved) {
     const moved = `Took revision ${found.revision} in place of ${textAt(instance, "status", "revision")}`;
@@ -93,7 +93,7 @@ export async function reportInstance(
   return written;
 }
 
-function withFindings({ reconciled: before, ...status }: JsonObject, report: Report): JsonObject {
+function withFindings({ reconciled: before, ...status }: JsonObject, report: InstanceReport): JsonObject {
   const [{ findings: _, ...rest }, findings] = [objectAt(before), formatFindings(report)];
   const reconciled = { ...rest, ...(findings && { findings }) };
   return Object.keys(reconciled).length === 0 ? status : { ...status, reconciled };
@@ -103,7 +103,7 @@ const noRoom =
   "the status does not fit beside the spec in one object. Shorten the spec, or the status that render returns.";
 
 /** The report to write in place of one that the server has refused, if leaving out a part can help. */
-function reportOfRefusal(report: Report, error: unknown): Report | undefined {
+function reportOfRefusal(report: InstanceReport, error: unknown): InstanceReport | undefined {
   if (isTooLarge(error)) {
     if (report.findings?.length) return { ...report, findings: [] };
     if (!report.lacksRoom) return { ...report, lacksRoom: true, outcome: stalled("RenderFailed", noRoom), own: {} };
@@ -112,13 +112,13 @@ function reportOfRefusal(report: Report, error: unknown): Report | undefined {
   // Only the server evaluates the CEL rules of a status.
   if (!hasReason(error, "Invalid") || report.own === undefined || report.lacksRoom) return undefined;
   const outcome = stalled("RenderFailed", `render returned an invalid status: ${(error as Error).message}`); // checked
-  const findings = [findingOf(outcome), ...(report.findings ?? []).filter(informs)];
+  const findings = [findingOf(outcome), ...(report.findings ?? []).filter(onlyInforms)];
   return { ...report, outcome, own: undefined, findings };
 }
 
 function statusOf(
   instance: KubernetesObject,
-  report: Report | undefined,
+  report: InstanceReport | undefined,
   { revision, latest, due, isNew }: Omit<InstancePass, "objects">,
   now: string,
 ): JsonObject {

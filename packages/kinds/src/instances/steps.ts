@@ -5,7 +5,13 @@ import { keyOf } from "@slipway/objects/facts";
 import type { ChildRecords } from "../record/children.ts";
 import type { Findings } from "../record/findings.ts";
 import { runActions } from "./actions/run-actions.ts";
-import { awaitChildren, findOtherPodTrouble, findStandIns, findUnready, type Judged } from "./apply/await-children.ts";
+import {
+  awaitChildren,
+  findOtherPodTrouble,
+  findStandIns,
+  findUnready,
+  type JudgedChildren,
+} from "./apply/await-children.ts";
 import { growVolumes } from "./apply/grow-volumes.ts";
 import { recordChildren } from "./apply/record-children.ts";
 import { tendWorkloads } from "./apply/tend-workloads.ts";
@@ -16,22 +22,22 @@ import type { PassContext } from "./context.ts";
 import { keepDeletionOrder } from "./deletion/prepare-deletion.ts";
 import { checkUpgrade } from "./hooks/check-upgrade.ts";
 import { InstanceHooks, tracksHooks } from "./hooks/instance-hooks.ts";
-import { beginHooks, owes, runHooks } from "./hooks/run-hooks.ts";
+import { beginHooks, owesHook, runHooks } from "./hooks/run-hooks.ts";
 import { findSkippedInstall } from "./hooks/skipped-install.ts";
-import { turnOfActions, turnOfHooks } from "./job-turns.ts";
+import { slotForActions, slotForHooks } from "./job-slot.ts";
 import { findKeptReplicas } from "./plan/keep-replicas.ts";
 import { planPass } from "./plan/plan-pass.ts";
 import { findPrunedFields } from "./plan/pruned-fields.ts";
 import { findLeftBehind, findUnreachable } from "./prune/left-behind.ts";
 import { findLeftClaims } from "./prune/left-claims.ts";
 import { pruneChildren } from "./prune/prune-children.ts";
-import { listsAll } from "./render/extent.ts";
+import { listsAllChildren } from "./render/extent.ts";
 import { findUnrendered } from "./render/render-instance.ts";
 import { otherInputOf } from "./render/unlisted-children.ts";
 import type { ActionReport } from "./status/action-status.ts";
 import { findFailingConditions } from "./status/failing-conditions.ts";
 import { findingOfRefusal } from "./status/refusals.ts";
-import { findNested } from "./status/store-findings.ts";
+import { findingsOfNested } from "./status/store-findings.ts";
 import { settleValues } from "./unique/settle-values.ts";
 
 export interface StepResults {
@@ -40,7 +46,7 @@ export interface StepResults {
   readonly done?: Done | undefined;
 }
 
-interface Done extends Judged {
+interface Done extends JudgedChildren {
   /** `children` and `reconciled` for the status. Even if a child is refused, they say what this spec and revision have dropped. */
   readonly record: JsonObject;
   readonly actions: ActionReport;
@@ -55,8 +61,8 @@ export async function runSteps(context: PassContext): Promise<StepResults> {
   await keepDeletionOrder(plan, writer);
   const store = tracksHooks(writer.instance, rendered, kind) ? new InstanceHooks(writer, secrets, kind) : undefined;
   const skipped = store ? await findSkippedInstall(store, plan, context) : [];
-  const hooks = store && (await beginHooks(store, plan, turnOfHooks(context), context));
-  const checked = owes(hooks, "pre-upgrade") ? await checkUpgrade(plan, context) : plan;
+  const hooks = store && (await beginHooks(store, plan, slotForHooks(context), context));
+  const checked = owesHook(hooks, "pre-upgrade") ? await checkUpgrade(plan, context) : plan;
   const written = await noteUnmanagedFields(await writeChildren(checked, hooks?.awaitsHook, context));
   const workloads = await tendWorkloads(written);
   const judged = await awaitChildren(written);
@@ -64,11 +70,11 @@ export async function runSteps(context: PassContext): Promise<StepResults> {
   const advanceHooks = async (): Promise<Findings> => (hooks ? runHooks(hooks, judged, context) : []);
   // The pass that sees the hooks of new code succeed also prunes, so that the instance is not ready before that.
   const ranFirst = plan.dropped.some(({ byNewCode }) => byNewCode) ? await advanceHooks() : undefined;
-  const children = await pruneChildren(judged, wanted.children, owes(hooks, "post-upgrade"));
+  const children = await pruneChildren(judged, wanted.children, owesHook(hooks, "post-upgrade"));
   const values = await settleValues(judged);
   const volumes = await growVolumes(judged);
   const ran = ranFirst ?? (await advanceHooks());
-  const actions = await runActions(judged, turnOfActions(hooks, judged), hooks?.runner.state === "busy");
+  const actions = await runActions(judged, slotForActions(hooks, judged), hooks?.runner.state === "busy");
   const findings = [
     [skipped, workloads.findings, findUnready(judged), wanted.findings, values, volumes, ran, actions.findings],
     findRefusal(judged, children),
@@ -82,7 +88,7 @@ export async function runSteps(context: PassContext): Promise<StepResults> {
     ),
     findLeftBehind(children, context),
     await findLeftClaims(judged, children),
-    findNested(context),
+    findingsOfNested(context),
   ].flat(2);
   const record = {
     children: [...withListedData([...children.values()], context), ...findUnreachable(context)],
@@ -92,7 +98,7 @@ export async function runSteps(context: PassContext): Promise<StepResults> {
 }
 
 /** Finds the reason why children were refused. A quota counts a deleted child for a moment, so it needs to know what is pruned. */
-function findRefusal({ problems, plan, context }: Judged, children: ChildRecords): Findings {
+function findRefusal({ problems, plan, context }: JudgedChildren, children: ChildRecords): Findings {
   const finding = findingOfRefusal({ problems }, context);
   if (finding === undefined) return [];
   const hasPruned = plan.dropped.some(({ live }) => !children.has(keyOf(live)));
@@ -105,7 +111,7 @@ function findRefusal({ problems, plan, context }: Judged, children: ChildRecords
 /** The `status.reconciled` after a pass. Children that were made in part by another revision are of none. */
 function reconciledAfter({ parent: { object: instance }, revision, rendered }: PassContext): JsonObject {
   const { otherInput: _, ...before } = objectAt(instance, "status", "reconciled");
-  if (!listsAll(rendered)) return before.revision === revision.name ? before : { ...before, revision: "" };
+  if (!listsAllChildren(rendered)) return before.revision === revision.name ? before : { ...before, revision: "" };
   const otherInput = otherInputOf(instance, revision, rendered.reads);
   const digests = { ...(otherInput && { otherInput }), ...(rendered.charts && { charts: rendered.charts.digests }) };
   return { generation: instance.metadata.generation, revision: revision.name, ...digests };

@@ -21,7 +21,11 @@ export interface PreparedPass {
 export function preparePass(context: PassContext): PreparedPass {
   const { parent, cached, rendered, kind } = context;
   const live = new Map(cached.map((object) => [keyOf(object), object]));
-  const prepared = prepare(rendered.children, { set: setOf(context), kinds: kind.state.kinds, labels: parent.labels });
+  const prepared = prepare(rendered.children, {
+    set: deploySetOf(context),
+    kinds: kind.state.kinds,
+    labels: parent.labels,
+  });
   const given = prepared.givenHooks.filter(
     ({ events }) => whyUnusable(events) === undefined || (rendered.actionMarks && events[0] === "action"),
   );
@@ -52,7 +56,7 @@ export function prepareIfValid(context: PassContext): PreparedPass & { readonly 
   }
 }
 
-export function setOf({ parent }: PassContext): DeploySet {
+export function deploySetOf({ parent }: PassContext): DeploySet {
   const { name = "", namespace = "default" } = parent.object.metadata;
   return { name, namespace };
 }

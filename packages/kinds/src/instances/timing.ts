@@ -12,7 +12,7 @@ export const deadlockMs = 15_000;
 export const stoppingMs = 60_000;
 
 /** For a step that waits for something that no watch reports. */
-export const unwatched: Finding = { reason: "Unwatched", recheckMs: 60_000 };
+export const unwatchedFinding: Finding = { reason: "Unwatched", recheckMs: 60_000 };
 
 const retryMs = { first: 500, last: 60_000 } as const;
 

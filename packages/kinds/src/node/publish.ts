@@ -34,8 +34,8 @@ export async function publishKind({ definition, objects }: BuiltKind, client: Ku
   const all = await withPodRight({ definition, objects }, client);
   // Writes that arrive together share a commit of the storage, and one aggregation of roles.
   for (const stage of ["rights", "bindings", "definition"] as const) {
-    const members = all.filter(({ kind }) => stageOf(kind) === stage);
-    await Promise.all(members.map((object) => client.apply(object, { fieldManager, force: true })));
+    const ofStage = all.filter(({ kind }) => stageOf(kind) === stage);
+    await Promise.all(ofStage.map((object) => client.apply(object, { fieldManager, force: true })));
   }
 }
 

@@ -35,7 +35,7 @@ const POLL_MS = 250;
 /** Returns why it has failed, if it has. */
 export async function adoptInstances(
   adoptions: readonly AdoptionSteps[],
-  releases: readonly HelmRelease[],
+  helmReleases: readonly HelmRelease[],
   { waits, ...options }: WaitOptions & { readonly waits: boolean },
 ): Promise<string | undefined> {
   const { client, signal, onProgress } = options;
@@ -75,9 +75,9 @@ export async function adoptInstances(
       const failure = await follow(each, () => hasAll(each), waiting);
       if (failure !== undefined) return { failure };
     }
-    for (const release of releases) {
-      await retireRelease(release, client, { signal });
-      onProgress(`retired helm release ${release.namespace}/${release.name}`);
+    for (const helmRelease of helmReleases) {
+      await retireRelease(helmRelease, client, { signal });
+      onProgress(`retired helm release ${helmRelease.namespace}/${helmRelease.name}`);
     }
     for (const each of adoptions) await finish(each, options);
     remedy = "The objects are handed over.";

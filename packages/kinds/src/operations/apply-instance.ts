@@ -52,10 +52,10 @@ export async function applyInstance(
 
 /** Sets the fields of `wanted`, and removes those that only the previous file had. A list counts as a whole. */
 function merge(live: JsonObject, previous: JsonObject, wanted: JsonObject): JsonObject {
-  const members = Object.keys({ ...live, ...wanted }).map((name) => {
+  const fields = Object.keys({ ...live, ...wanted }).map((name) => {
     const value = memberAt(wanted, name);
     if (isJsonObject(value)) return [name, merge(objectAt(live, name), objectAt(previous, name), value)];
     return [name, value === undefined && memberAt(previous, name) === undefined ? memberAt(live, name) : value];
   });
-  return Object.fromEntries(members.filter(([, value]) => value !== undefined));
+  return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
 }

@@ -8,7 +8,7 @@ import { lastCompleted } from "../release/stored/revisions.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { type Approval, approveRollout, pauseRollout } from "./change-rollout.ts";
 import { whenSeen } from "./definitions.ts";
-import { changeDefinition, findRelease, type Scope } from "./find-definition.ts";
+import { type CommandScope, changeDefinition, findRelease } from "./find-definition.ts";
 import { followRollout } from "./follow-rollout.ts";
 import { nextApproval } from "./next-approval.ts";
 import type { RolloutChange } from "./undo-and-resume.ts";
@@ -17,7 +17,7 @@ import { originOf } from "./write-decision.ts";
 /** Has an entry for each revision that is covered. `stage` is the title of its stage that is approved, if one needed that. */
 export async function approveKind(
   name: string,
-  { revision, now, release }: Approval & Scope,
+  { revision, now, release }: Approval & CommandScope,
   options: WaitOptions,
 ): Promise<readonly (RolloutChange & { readonly stage: string | undefined })[]> {
   const { client, signal } = options;
@@ -71,7 +71,7 @@ export async function approveKind(
 function findCovered(
   definition: KindDefinition,
   linked: readonly KindDefinition[],
-  { revision, release }: Approval & Scope,
+  { revision, release }: Approval & CommandScope,
 ): readonly KindDefinition[] {
   const all = release
     ? releaseOf(definition, linked)
@@ -97,7 +97,7 @@ function isOpen(definition: KindDefinition): boolean {
 /** Resolves to the kinds that are paused, the named one first. */
 export async function pauseKind(
   name: string,
-  scope: Scope,
+  scope: CommandScope,
   options: Pick<WaitOptions, "client" | "signal" | "now" | "user">,
 ): Promise<readonly string[]> {
   const [{ client, signal }, origin] = [options, originOf(options)];

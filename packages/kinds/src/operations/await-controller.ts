@@ -67,7 +67,8 @@ export async function whileControllerRuns<Result>(
     for (let idleVersion: string | undefined; !signal.aborted; await pause(LOOK_MS, signal)) {
       // A user who may not read the Lease gets only the time limit.
       const lease = await client.get({ ...leases, ...controllerLease }, { signal }).catch(() => "unknown" as const);
-      const version = lease === "unknown" || isHeld(lease, now()) ? undefined : (lease?.metadata.resourceVersion ?? "");
+      const version =
+        lease === "unknown" || hasLeader(lease, now()) ? undefined : (lease?.metadata.resourceVersion ?? "");
       idleLooks = version !== undefined && version === idleVersion ? idleLooks + 1 : 0;
       hasRun ||= version === undefined && lease !== "unknown";
       // At least two looks, because clocks may differ.
@@ -94,13 +95,13 @@ export async function whileControllerRuns<Result>(
 /** For a user who may not read the Lease, a controller counts as running. */
 export function isControllerRunning(client: KubeClient, now: Date, signal: AbortSignal): Promise<boolean> {
   return client.get({ ...leases, ...controllerLease }, { signal }).then(
-    (lease) => isHeld(lease, now),
+    (lease) => hasLeader(lease, now),
     () => true,
   );
 }
 
 /** Whether a controller holds the Lease. */
-export function isHeld(lease: KubernetesObject | undefined, now: Date): boolean {
+export function hasLeader(lease: KubernetesObject | undefined, now: Date): boolean {
   const renewedMs = Date.parse(textAt(lease, "spec", "renewTime")) || now.getTime();
   const lastsMs = (numberAt(lease, "spec", "leaseDurationSeconds") ?? 0) * 1000;
   return textAt(lease, "spec", "holderIdentity") !== "" && now.getTime() < renewedMs + lastsMs;

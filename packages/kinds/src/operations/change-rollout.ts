@@ -12,7 +12,7 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { type RolloutStatus, statusOf, withdrawnAnnotation, withdrawnOf } from "../definition/definition-status.ts";
-import { newEntry } from "../definition/history.ts";
+import { newHistoryEntry } from "../definition/history.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { listSome, parseKey } from "../definition/names.ts";
 import { rolloutRecordOf } from "../definition/rollout-record.ts";
@@ -52,7 +52,7 @@ export async function undoRollout(
     restored,
     instances?.filter(({ revision }) => added.includes(revision)),
   );
-  const entry = added.length === 0 ? undefined : origin && newEntry("undone", added, origin, message);
+  const entry = added.length === 0 ? undefined : origin && newHistoryEntry("undone", added, origin, message);
   await writeWithdrawn(definition, withdrawn, entry, client, signal);
   return { withdrawn: latest, restored };
 }
@@ -83,11 +83,12 @@ export async function resumeRollout(
   if (present === undefined) refuse(definition, await whyNotResumable(definition, client, signal));
   const { revision } = present;
   const rollout = afterResume(present, skip, awaitsProof(definition));
-  const entry = origin && newEntry("resumed", [revision], origin, skip.length > 0 ? `without ${listSome(skip)}` : "");
+  const entry =
+    origin && newHistoryEntry("resumed", [revision], origin, skip.length > 0 ? `without ${listSome(skip)}` : "");
   const others = withdrawn.filter((name) => name !== revision);
   // The controller answers the first write with writes of its own, so only this annotation must be unchanged.
   const path = `/metadata/annotations/${withdrawnAnnotation.replace("/", "~1")}`;
-  const release: readonly JsonPatchOperation[] = [
+  const reinstate: readonly JsonPatchOperation[] = [
     { op: "test", path, value: definition.metadata.annotations?.[withdrawnAnnotation] ?? "" },
     others.length === 0 ? { op: "remove", path } : { op: "replace", path, value: others.join(",") },
   ];
@@ -95,7 +96,7 @@ export async function resumeRollout(
   // Whoever may write only the status cannot bring a revision back, and the history must not say that they have.
   if (isWithdrawn) await client.patch(refOf(definition), [], { fieldManager, signal, dryRun: true });
   await writeRollout(definition, rollout, entry, client, signal);
-  if (isWithdrawn) await client.patch(refOf(definition), release, { fieldManager, signal });
+  if (isWithdrawn) await client.patch(refOf(definition), reinstate, { fieldManager, signal });
 }
 
 async function whyNotResumable(
@@ -157,7 +158,7 @@ export async function approveRollout(
   const passed = new Set([...stages.flatMap((stage) => stage?.title ?? []), ...(now ? ["no waits or windows"] : [])]);
   const revisions = covered.flatMap((each, index) => (now || stages[index] ? textAt(each, "status", "revision") : []));
   const isNew = !jsonEquals(status, latestStatusOf(definition));
-  const entry = isNew && origin ? newEntry("approved", revisions, origin, [...passed].join(", ")) : undefined;
+  const entry = isNew && origin ? newHistoryEntry("approved", revisions, origin, [...passed].join(", ")) : undefined;
   const written = await writeRollout(definition, status, entry, client, signal);
   if (status.isHurried && statusOf(written).rollout?.isHurried === undefined) refuse(definition, outdatedCrd);
   return stages.map((stage) => stage?.title);
@@ -193,7 +194,7 @@ export async function pauseRollout(
 ): Promise<void> {
   const present = presentRollout(definition);
   const { revision } = present;
-  const entry = present.paused === revision ? undefined : origin && newEntry("paused", [revision], origin);
+  const entry = present.paused === revision ? undefined : origin && newHistoryEntry("paused", [revision], origin);
   const written = await writeRollout(definition, { ...present, paused: revision }, entry, client, signal);
   if (statusOf(written).rollout?.paused === undefined) refuse(definition, outdatedCrd);
 }

@@ -9,7 +9,7 @@ import { countInstances, listSome } from "../definition/names.ts";
 import { stateOf } from "../release/stored/report.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { instanceKindOf, printable, watchDefinition } from "./definitions.ts";
-import { keyOf, watchUntil } from "./watch-until.ts";
+import { instanceKeyOf, watchUntil } from "./watch-until.ts";
 
 /**
  * Names the instances that hold up the deletion. The function that it returns waits until the user has deleted them, and only
@@ -53,7 +53,9 @@ async function listInstances(
   signal: AbortSignal,
 ): Promise<readonly string[] | undefined> {
   try {
-    return (await client.listMetadata(await instanceKindOf(definition, client, signal), { signal })).items.map(keyOf);
+    return (await client.listMetadata(await instanceKindOf(definition, client, signal), { signal })).items.map(
+      instanceKeyOf,
+    );
   } catch (error) {
     if (isKindAbsent(error)) return [];
     if (hasReason(error, "Forbidden")) return undefined;

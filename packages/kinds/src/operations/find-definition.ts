@@ -13,7 +13,7 @@ export async function findDefinition(name: string, client: KubeClient, signal: A
 }
 
 /** What a command acts on. */
-export interface Scope {
+export interface CommandScope {
   /** Whether it is all revisions that went out with the kind's latest. @default false */
   readonly release?: boolean | undefined;
 }
@@ -27,7 +27,7 @@ interface FoundRelease {
 
 export async function findRelease(
   name: string,
-  { release }: Scope,
+  { release }: CommandScope,
   client: KubeClient,
   signal: AbortSignal,
 ): Promise<FoundRelease> {

@@ -11,7 +11,7 @@ import type { RevisionHistory } from "../release/stored/revisions.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { instanceKindOf, isKindDefinition, listInstances } from "./definitions.ts";
 import { readMembers, unlessUnreadable } from "./read-linked.ts";
-import { keyOf, watchUntil } from "./watch-until.ts";
+import { instanceKeyOf, watchUntil } from "./watch-until.ts";
 
 /**
  * A rollout does not wait for instances that a completed revision has broken, but those are what a rollback is for. Call this before
@@ -35,9 +35,12 @@ export async function prepareReturn(
       const present = ((await client.get(refOf(definition), { signal })) ?? definition) as KindDefinition;
       const { revision: stable = "", rollout } = statusOf(present);
       if (stable === left) continue;
-      const now = new Map((await listInstances(present, options)).map((each) => [keyOf(each), revisionNameOf(each)]));
+      const now = new Map(
+        (await listInstances(present, options)).map((each) => [instanceKeyOf(each), revisionNameOf(each)]),
+      );
       const moved = before.filter(
-        (each) => revisionNameOf(each) === left || (revisionNameOf(each) !== stable && now.get(keyOf(each)) === stable),
+        (each) =>
+          revisionNameOf(each) === left || (revisionNameOf(each) !== stable && now.get(instanceKeyOf(each)) === stable),
       );
       // At a gate, the run has said who is still to come. A withdrawn revision is left without one.
       const staying =
@@ -93,10 +96,12 @@ export async function followReturn(
   staying: ReadonlySet<string> = new Set(),
 ): Promise<string | undefined> {
   const { client, onProgress } = options;
-  const isAwaited = (instance: KubernetesObject): boolean => !staying.has(keyOf(instance));
-  const paused = moved.filter(isAwaited).filter(isPaused).map(keyOf);
+  const isAwaited = (instance: KubernetesObject): boolean => !staying.has(instanceKeyOf(instance));
+  const paused = moved.filter(isAwaited).filter(isPaused).map(instanceKeyOf);
   if (paused.length > 0) onProgress(describeStay(definition, paused, "paused"));
-  let returning: ReadonlySet<string> = new Set(moved.filter((each) => isAwaited(each) && !isPaused(each)).map(keyOf));
+  let returning: ReadonlySet<string> = new Set(
+    moved.filter((each) => isAwaited(each) && !isPaused(each)).map(instanceKeyOf),
+  );
   let pending: readonly KubernetesObject[] = [];
   let left: readonly KubernetesObject[] = [];
   let kept: readonly StoredFinding[] = [];
@@ -104,7 +109,7 @@ export async function followReturn(
     const all = [...instances.values()].filter(isAwaited);
     left = all.filter(isLeft);
     kept = all.flatMap((each) =>
-      storedFindingsOf(each).filter(({ reason }) => reason === "ReplicasKept" && returning.has(keyOf(each))),
+      storedFindingsOf(each).filter(({ reason }) => reason === "ReplicasKept" && returning.has(instanceKeyOf(each))),
     );
     const progress = returnProgressOf(history, all.filter((each) => !isLeft(each)).map(rolloutInstanceOf), returning);
     returning = progress.returning;
@@ -121,16 +126,16 @@ export async function followReturn(
   for (const { message } of kept.slice(0, 5)) onProgress(`${definition.spec.kind}: ${message}`);
   if (kept.length > 5) onProgress(`${definition.spec.kind}: ${kept.length - 5} more StatefulSets keep their replicas`);
   const stays = listSome(
-    left.map((each) => `${keyOf(each)}: ${whyLeft(each)}`),
+    left.map((each) => `${instanceKeyOf(each)}: ${whyLeft(each)}`),
     "; ",
     5,
   );
   if (hasEnded && pending.length === 0) {
-    const returned = returning.size - left.filter((each) => returning.has(keyOf(each))).length;
+    const returned = returning.size - left.filter((each) => returning.has(instanceKeyOf(each))).length;
     onProgress(`${definition.spec.kind}: ${countInstances(returned)} returned`);
     return stays || undefined;
   }
-  const causes = pending.map((each) => `${keyOf(each)} (${textAt(conditionOf(each, "Ready"), "message")})`);
+  const causes = pending.map((each) => `${instanceKeyOf(each)} (${textAt(conditionOf(each, "Ready"), "message")})`);
   return `${hasEnded ? "not ready with the earlier code either" : "timed out waiting for"}: ${listSome(causes, ", ", 5)}${stays && `; ${stays}`}`;
 }
 

@@ -11,8 +11,8 @@ export { approveKind, pauseKind } from "./approve-and-pause.ts";
 export {
   assertFormatsServed,
   assertKindsServed,
+  hasLeader,
   isControllerRunning,
-  isHeld,
   type WaitOptions,
 } from "./await-controller.ts";
 export { asControllerAccount } from "./controller-account.ts";
@@ -26,9 +26,9 @@ export { followRollout } from "./follow-rollout.ts";
 export { readKind, readKinds, readServedInstances } from "./read-kinds.ts";
 export { readRelease } from "./read-release.ts";
 export { recordPublication } from "./record-publication.ts";
-export { releaseAccounts } from "./release-accounts.ts";
 export { setUpController } from "./set-up-controller.ts";
 export { explainUnattended, findUnpublishedKinds } from "./unattended-instances.ts";
-export { findUndoCommands, findUndone, type RolloutChange, resumeKind, undoKind } from "./undo-and-resume.ts";
+export { findUndoCommands, findUndoScope, type RolloutChange, resumeKind, undoKind } from "./undo-and-resume.ts";
+export { unprotectAccounts } from "./unprotect-accounts.ts";
 export { watchUntil } from "./watch-until.ts";
 export { describeSettings, findSharedReads } from "./without-waves.ts";

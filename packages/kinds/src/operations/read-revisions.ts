@@ -27,10 +27,10 @@ export async function revisionOf(
   stored: readonly KubernetesObject[] = [],
 ): Promise<Revision> {
   const { bundle, sourceMap, config, readiness, holdsData } = spec;
-  const members = Object.entries({ bundle, sourceMap, config, readiness, holdsData }).filter(
+  const fields = Object.entries({ bundle, sourceMap, config, readiness, holdsData }).filter(
     ([, value]) => value !== undefined,
   );
-  const code = Object.fromEntries(members) as KindCode; // `bundle` is always among them
+  const code = Object.fromEntries(fields) as KindCode; // `bundle` is always among them
   const nameOf = (hashed: JsonObject): string =>
     `${spec.plural}-${(hashOf(metadata.name ?? "", formatJson(sortMembers(hashed)))).slice(0, 10)}`;
   const { sourceMap: _, ...running } = code;

@@ -1,7 +1,7 @@
 import { hasReason } from "@slipway/controller";
 import type { KubeClient, KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { entriesOf, formatHistory, type HistoryEntry, newEntry, type Origin } from "../definition/history.ts";
+import { entriesOf, formatHistory, type HistoryEntry, newHistoryEntry, type Origin } from "../definition/history.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { hasSameCode } from "./follow-rollout.ts";
 import { patchStatus } from "./write-decision.ts";
@@ -36,7 +36,11 @@ export async function recordPublication(
       // The controller may have been quicker.
       const isObserved =
         last?.revisions.includes(revision) && last.user === undefined && last.time !== lastPublished(replaced)?.time;
-      const entry = newEntry("published", [revision], isObserved ? { ...origin, time: last?.time ?? "" } : origin);
+      const entry = newHistoryEntry(
+        "published",
+        [revision],
+        isObserved ? { ...origin, time: last?.time ?? "" } : origin,
+      );
       const index = entries.findLastIndex(({ event }) => event === "published");
       const history = formatHistory(live, isObserved ? entries.with(index, entry) : [...entries, entry]);
       return void (await patchStatus(live, { history }, client, signal));

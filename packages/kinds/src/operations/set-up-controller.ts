@@ -15,10 +15,10 @@ import { controllerObjects, controllerSet } from "../definition/controller-objec
 import { installedFormat, latestFormat } from "../definition/format.ts";
 import { kindDefinitionCrd, kindDefinitionCrdRef } from "../definition/kind-definition-crd.ts";
 import {
+  noProtectionWarning,
   protectionBinding,
   protectionObjects,
   servesProtection,
-  withoutProtection,
 } from "../definition/protection-policy.ts";
 
 /** Creates what `slipway install --kinds` would, except the pods, so that a kubeconfig is all that a controller needs. */
@@ -55,7 +55,7 @@ export async function setUpController(
 
 /** Creates the policy for protected objects, and the controller's rights to report on it. The controller also runs without them. */
 async function protect(client: KubeClient, onProgress: (line: string) => void, signal: AbortSignal): Promise<void> {
-  if (!servesProtection(await client.kinds({ signal }))) return onProgress(withoutProtection);
+  if (!servesProtection(await client.kinds({ signal }))) return onProgress(noProtectionWarning);
   try {
     if ((await client.get(protectionBinding, { signal })) !== undefined) return;
     // The binding goes last, because it marks this as done.

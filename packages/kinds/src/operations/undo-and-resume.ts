@@ -16,7 +16,7 @@ import { firstReleaseOf, latestStatusOf } from "../release/stored/rollout-status
 import type { WaitOptions } from "./await-controller.ts";
 import { refuseUndo, resumeRollout, undoRollout } from "./change-rollout.ts";
 import { isKindDefinition, listInstances } from "./definitions.ts";
-import { changeDefinition, findRelease, type Scope } from "./find-definition.ts";
+import { type CommandScope, changeDefinition, findRelease } from "./find-definition.ts";
 import { followAncestors, followReturn, revisionNameOf } from "./follow-return.ts";
 import { followRollout, hasSameCode } from "./follow-rollout.ts";
 import { readMembers, unlessUnreadable } from "./read-linked.ts";
@@ -43,10 +43,10 @@ type Undo = RolloutChange & {
 /** Withdraws the latest revisions, and the abandoned ones that instances still run. Outer kinds go first, because their new code may need that of the inner ones. */
 export async function undoKind(
   name: string,
-  scope: Scope,
+  scope: CommandScope,
   options: Omit<WaitOptions, "timeoutMs">,
 ): Promise<readonly Undo[]> {
-  const { undone, linked, spared } = await findUndone(name, scope, options);
+  const { undone, linked, spared } = await findUndoScope(name, scope, options);
   // The controller judges a tree by all of its withdrawn kinds, so no long list comes between the writes.
   const lists = await Promise.all(undone.map((each) => listInstances(each, options)));
   const changes: Undo[] = [];
@@ -62,9 +62,9 @@ export interface UndoScope extends Pick<Undo, "spared"> {
 }
 
 /** @throws {SlipwayError} `USAGE` if there is nothing to go back to, or only for half of a release. */
-export async function findUndone(
+export async function findUndoScope(
   name: string,
-  scope: Scope,
+  scope: CommandScope,
   { client, signal }: Pick<WaitOptions, "client" | "signal">,
 ): Promise<UndoScope> {
   const { definition, linked, release } = await findRelease(name, scope, client, signal);
@@ -160,7 +160,7 @@ async function undoOne(
 /** Lets the rollouts go on, without the instances in `skip`. Withdrawn revisions come back only if that of the named kind is one. */
 export async function resumeKind(
   name: string,
-  { skip = [], ...scope }: Scope & { readonly skip?: readonly string[] | undefined },
+  { skip = [], ...scope }: CommandScope & { readonly skip?: readonly string[] | undefined },
   options: Omit<WaitOptions, "timeoutMs">,
 ): Promise<readonly RolloutChange[]> {
   const { client, signal } = options;

@@ -9,7 +9,7 @@ import { abortScope, followObjects } from "@slipway/objects/cluster";
 import { formatKey } from "../definition/names.ts";
 
 /** `shop/web`, or `web` for a cluster-scoped object: how rollouts name instances. */
-export function keyOf({ metadata }: KubernetesObject): string {
+export function instanceKeyOf({ metadata }: KubernetesObject): string {
   return formatKey(metadata);
 }
 
@@ -32,11 +32,11 @@ export async function watchUntil<Result>(
   };
   const follower = {
     changed(object: KubernetesObject) {
-      objects.set(keyOf(object), object);
+      objects.set(instanceKeyOf(object), object);
       look();
     },
     deleted(object: KubernetesObject) {
-      objects.delete(keyOf(object));
+      objects.delete(instanceKeyOf(object));
       look();
     },
     complete() {

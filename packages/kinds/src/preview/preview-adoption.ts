@@ -24,7 +24,7 @@ import type { Revision } from "../definition/revision.ts";
 import type { RunningKind } from "../instances/cache/running-kind.ts";
 import { describeOtherParent } from "../instances/cluster/find-parent.ts";
 import { type HookPreview, previewHooks } from "../instances/hooks/plan-hooks.ts";
-import { type AdoptionPlan, planAdoption, valuesOf } from "../instances/ownership/adopt-children.ts";
+import { type AdoptionPlan, planAdoption, valuesOfSeeds } from "../instances/ownership/adopt-children.ts";
 import { secretWith } from "../instances/secrets/generated-secret.ts";
 import { type Seed, textOfEntry } from "../instances/secrets/seed-secret.ts";
 import { describeChildProblem, findingOfRefusal } from "../instances/status/refusals.ts";
@@ -146,11 +146,11 @@ async function previewInstance(given: KubernetesObject, options: PreviewOptions)
   const others = await Promise.all(adopted.map((object) => findOtherParent(object, parent, options)));
   const isUnfinished = (object: KubernetesObject): boolean =>
     objectsAt(object, "metadata", "managedFields").some(({ manager }) => manager === adoptionManager);
-  const waits = context.rendered.needs ?? context.rendered.unserved;
+  const waits = context.rendered.needs ?? context.rendered.missingKind;
   return {
     steps: {
       ...steps,
-      secret: plan.keys.length === 0 ? undefined : secretWith(parent, valuesOf(plan.seeds)),
+      secret: plan.keys.length === 0 ? undefined : secretWith(parent, valuesOfSeeds(plan.seeds)),
       chosenKeys: seeds.map(({ key }) => key),
       objects: plan.existing.filter((object) => mayAdopt(object) || isUnfinished(object)),
     },

@@ -9,7 +9,7 @@ import { isPaused, pausedAnnotation } from "../release/stored/instance.ts";
 import type { Renderer } from "../render/renderer.ts";
 import type { InstancePreview } from "./instances/preview.ts";
 import { previewInstance } from "./instances/preview-instance.ts";
-import { asEdited, describeUnknown, mayChangeRender, withChildren } from "./instances/preview-nested.ts";
+import { asEdited, describeUnpreviewed, loadChildren, mayChangeRender } from "./instances/preview-nested.ts";
 import { previewsForReader } from "./preview-for-reader.ts";
 import { planningClient } from "./preview-lookups.ts";
 import { PublishedKinds } from "./published-kinds.ts";
@@ -75,7 +75,7 @@ async function previewEdit(change: Update, access: Access): Promise<readonly Ins
     return error instanceof Error ? error.message : String(error);
   });
   if (typeof found !== "string") return [found];
-  const consequences = await describeUnknown(shortName(ref), live, found, access);
+  const consequences = await describeUnpreviewed(shortName(ref), live, found, access);
   return [{ instance: formatKey(live.metadata), changes: [], consequences }];
 }
 
@@ -88,9 +88,9 @@ async function render(change: Update, live: KubernetesObject, access: Access): P
   const { kind, addRunningSecrets } = opened;
   const answer = await client.apply(change.body, { fieldManager: manager, dryRun: true, force: true, signal });
   const next = asEdited(answer, live, change, true);
-  using _children = await withChildren(next, kind);
-  const occasion = { reader, addRunningSecrets, findNested: published.find, stored: live };
-  const { fault, values: _, newHooks: __, ...preview } = await previewInstance(next, revision, kind, occasion);
+  using _children = await loadChildren(next, kind);
+  const previewOptions = { reader, addRunningSecrets, findNested: published.find, stored: live };
+  const { fault, values: _, newHooks: __, ...preview } = await previewInstance(next, revision, kind, previewOptions);
   const { failure, warnings = [] } = preview;
   if (failure !== undefined) {
     if (fault === "authorization" || fault === "outage") return failure.message;

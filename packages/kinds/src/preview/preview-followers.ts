@@ -12,7 +12,7 @@ import { recordedChildren } from "../record/children.ts";
 import { parentOf } from "../record/parent.ts";
 import { isPaused } from "../release/stored/instance.ts";
 import { type ChildChange, maskNames } from "./instances/describe-plan.ts";
-import { type Follower, findLookingUp, isConfig, type PlanAccess } from "./preview-lookups.ts";
+import { type Follower, findLookupFollowers, isConfig, type PlanAccess } from "./preview-lookups.ts";
 
 /** Kinds whose instances the caller may not list are left out. */
 export async function findFollowers(
@@ -50,7 +50,7 @@ export async function findFollowers(
     secrets.addGenerated(decodedDataOf(generated && (await reader.get(generated, { signal }).catch(unlessUnreadable))));
     return { ...follower, maskedNames: maskNames([{ ref: follower.workload }], secrets) };
   });
-  const lookingUp = await findLookingUp([...written.keys()], definitions, access);
+  const lookingUp = await findLookupFollowers([...written.keys()], definitions, access);
   return groupBy([...marked, ...lookingUp], ({ source }) => source);
 }
 

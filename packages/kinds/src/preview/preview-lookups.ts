@@ -18,7 +18,7 @@ import { isPaused } from "../release/stored/instance.ts";
 import type { Renderer } from "../render/renderer.ts";
 import type { InstancePreview } from "./instances/preview.ts";
 import { previewInstance } from "./instances/preview-instance.ts";
-import { withChildren } from "./instances/preview-nested.ts";
+import { loadChildren } from "./instances/preview-nested.ts";
 import { PublishedKinds } from "./published-kinds.ts";
 
 /** A workload that restarts because of a Secret or a ConfigMap which is no child of its instance. */
@@ -58,7 +58,7 @@ export function planningClient(client: KubeClient): PlanningClient {
 }
 
 /** Renders the other instances of each source's tree with its upcoming content, and with the code that they run today. */
-export async function findLookingUp(
+export async function findLookupFollowers(
   written: readonly ObjectKey[],
   definitions: readonly KindDefinition[],
   access: PlanAccess,
@@ -92,7 +92,7 @@ async function findRestarted(
   const opened = await published.find(refOf(instance));
   const revision = await opened?.revisionFor(instance);
   if (opened === undefined || revision === undefined) return [];
-  using _ = await withChildren(instance, opened.kind);
+  using _ = await loadChildren(instance, opened.kind);
   let isRead = false;
   const { changes, maskedNames } = await previewInstance(instance, revision, opened.kind, {
     reader,

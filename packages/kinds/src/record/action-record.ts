@@ -165,8 +165,8 @@ function isAddedLater({ annotation }: ActionRequest, instance: KubernetesObject)
 }
 
 function countFields(fields: JsonValue | undefined): number {
-  const members = Object.entries(isJsonObject(fields) ? fields : {}).filter(([key]) => key !== ".");
-  return members.reduce((sum, [, inner]) => sum + Math.max(1, countFields(inner)), 0);
+  const entries = Object.entries(isJsonObject(fields) ? fields : {}).filter(([key]) => key !== ".");
+  return entries.reduce((sum, [, inner]) => sum + Math.max(1, countFields(inner)), 0);
 }
 
 export function withRun(record: ActionRecord, run: RecordedRun): ActionRecord {

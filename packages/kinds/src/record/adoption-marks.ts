@@ -63,7 +63,7 @@ export function withKeepMarkOf(live: KubernetesObject, body: KubernetesObject): 
   const { staying } = sortKeepMarks(live, consentingEntriesOf(live));
   return withMarks(
     body,
-    staying.filter(({ member, name }) => body.metadata[member]?.[name] === undefined),
+    staying.filter(({ field, name }) => body.metadata[field]?.[name] === undefined),
   );
 }
 

@@ -53,7 +53,7 @@ export function isSameInstance(a: InstanceName, b: InstanceName): boolean {
 }
 
 /** The label of the instance's children. */
-export function idOf(instance: InstanceName): string {
+export function instanceLabelOf(instance: InstanceName): string {
   return instanceIdOf(instance, instance.definition);
 }
 

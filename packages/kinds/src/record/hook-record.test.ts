@@ -1,6 +1,6 @@
 import type { HookEvent } from "@slipway/objects/facts";
 import { expect, test } from "vitest";
-import { type HookFacts, type HookRecord, phaseOwing, recordFor } from "./hook-record.ts";
+import { type HookFacts, type HookRecord, hookRecordFor, phaseOwing } from "./hook-record.ts";
 
 const facts = {
   input: "b",
@@ -38,7 +38,7 @@ test.for<[string, Stored | undefined, Partial<HookFacts>, readonly string[], num
     input: "a",
     ...stored,
   };
-  expect(recordFor(record, { ...facts, ...changed })).toMatchObject({ phase: { owed }, run });
+  expect(hookRecordFor(record, { ...facts, ...changed })).toMatchObject({ phase: { owed }, run });
 });
 
 test.each([
@@ -56,7 +56,7 @@ test.each([
     childUids: [],
     foreignUids: [],
   };
-  expect(recordFor(stored, { ...edit, isScaleOnly: true, settings: "old", forms: ["a", "c"], ...more })).toMatchObject(
-    expected,
-  );
+  expect(
+    hookRecordFor(stored, { ...edit, isScaleOnly: true, settings: "old", forms: ["a", "c"], ...more }),
+  ).toMatchObject(expected);
 });

@@ -4,7 +4,7 @@ import type { HookEvent } from "@slipway/objects/facts";
 type PostEvent = "post-install" | "post-upgrade";
 
 /** How far an install or upgrade has got, and the events whose hooks it still owes. */
-export type Phase =
+export type HookPhase =
   /** The children have never been ready. `taken` has the uids of others' objects in their way: taking one over is an adoption. */
   | { is: "installing"; owed: readonly ["pre-install", ...HookEvent[]]; taken?: readonly string[] | undefined }
   /** The children have not been ready since their last change. */
@@ -15,7 +15,7 @@ export type Phase =
 
 /** What a parent remembers about its hooks. It is stored before the writes that follow from it. */
 export interface HookRecord {
-  readonly phase: Readonly<Phase>;
+  readonly phase: Readonly<HookPhase>;
   /** The number of upgrades so far. */
   readonly run: number;
   /** The parent's when it began to owe hooks. The hashes here cover owner references, and must outlast a new version. @default the present one */
@@ -49,9 +49,9 @@ export interface HookRecord {
   readonly deletion?: "children" | "foreground" | "done" | undefined;
 }
 
-export const emptyRecord: HookRecord = { phase: phaseOwing([]), run: 0, done: [] };
+export const emptyHookRecord: HookRecord = { phase: phaseOwing([]), run: 0, done: [] };
 
-export function phaseOwing(events: readonly HookEvent[], taken?: readonly string[]): Phase {
+export function phaseOwing(events: readonly HookEvent[], taken?: readonly string[]): HookPhase {
   const post = events.filter((event) => event === "post-install" || event === "post-upgrade");
   const others = events.filter((event) => event !== "pre-install");
   if (events.includes("pre-install")) return { is: "installing", owed: ["pre-install", ...others], taken };
@@ -77,13 +77,13 @@ export interface HookFacts extends Pick<HookRecord, "settings" | "forms"> {
 }
 
 /** The record with which a pass begins. `stored` is `undefined` for a new parent. */
-export function recordFor(stored: HookRecord | undefined, facts: HookFacts): HookRecord {
+export function hookRecordFor(stored: HookRecord | undefined, facts: HookFacts): HookRecord {
   const { input, foreignUids, childUids } = facts;
-  const record = stored ?? { ...emptyRecord, phase: phaseOwing(["pre-install", "post-install"]) };
+  const record = stored ?? { ...emptyHookRecord, phase: phaseOwing(["pre-install", "post-install"]) };
   const revision = input === undefined ? record.revision : facts.revision;
   const isInstalling = record.phase.is === "installing";
-  if (stored ? takenIn(stored).some((uid) => childUids.includes(uid)) : facts.hasInherited) {
-    const adopted = { ...emptyRecord, run: record.run, input, revision, inherited: { isSettling: true } };
+  if (stored ? foreignUidsIn(stored).some((uid) => childUids.includes(uid)) : facts.hasInherited) {
+    const adopted = { ...emptyHookRecord, run: record.run, input, revision, inherited: { isSettling: true } };
     return facts.changesChildren && input !== undefined ? upgraded(adopted) : adopted;
   }
   const { settings, forms } = input === undefined ? record : facts;
@@ -100,7 +100,7 @@ export function recordFor(stored: HookRecord | undefined, facts: HookFacts): Hoo
   return facts.isScaleOnly ? scaled(record, next) : upgraded(next);
 }
 
-export function takenIn({ phase }: HookRecord): readonly string[] {
+export function foreignUidsIn({ phase }: HookRecord): readonly string[] {
   return (phase.is === "installing" && phase.taken) || [];
 }
 

@@ -9,13 +9,13 @@ import { fieldsOf, type ManagedFieldsEntry, replaceField, type TreePath, treeAt 
 const syncOptions = "argocd.argoproj.io/sync-options";
 
 interface KeepMark {
-  readonly member: "annotations" | "labels";
+  readonly field: "annotations" | "labels";
   readonly name: string;
   readonly value: string;
 }
 
-export function pathOfMark({ member, name }: KeepMark): TreePath {
-  return ["f:metadata", `f:${member}`, `f:${name}`];
+export function pathOfMark({ field, name }: KeepMark): TreePath {
+  return ["f:metadata", `f:${field}`, `f:${name}`];
 }
 
 /**
@@ -32,7 +32,7 @@ export function sortKeepMarks(
   consenting: readonly ManagedFieldsEntry[],
 ): Readonly<Record<"staying" | "going", readonly KeepMark[]>> {
   const marks = (["annotations", "labels"] as const)
-    .flatMap((member) => Object.entries(live.metadata[member] ?? {}).map(([name, value]) => ({ member, name, value })))
+    .flatMap((field) => Object.entries(live.metadata[field] ?? {}).map(([name, value]) => ({ field, name, value })))
     .filter(({ name, value }) => hasKeepMark({ ...live, metadata: { annotations: { [name]: value } } }));
   if (holdsData(refOf(live))) return { staying: [...marks, ...missingGuardOf(live)], going: [] };
   if (consenting.length === 0)
@@ -44,7 +44,7 @@ export function sortKeepMarks(
 function missingGuardOf(live: KubernetesObject): readonly KeepMark[] {
   const options = syncOptionsOf(live);
   if (!trackerOf(live)?.name.startsWith("Argo CD") || options.includes("Prune=false")) return [];
-  return [{ member: "annotations", name: syncOptions, value: [options, "Prune=false"].filter(Boolean).join() }];
+  return [{ field: "annotations", name: syncOptions, value: [options, "Prune=false"].filter(Boolean).join() }];
 }
 
 export function withMarks(
@@ -53,10 +53,10 @@ export function withMarks(
   removed: readonly KeepMark[] = [],
 ): KubernetesObject {
   const metadata = { ...object.metadata };
-  for (const { member, name, value } of added) metadata[member] = { ...metadata[member], [name]: value };
-  for (const { member, name } of removed) {
-    const { [name]: _, ...others } = metadata[member] ?? {};
-    metadata[member] = others;
+  for (const { field, name, value } of added) metadata[field] = { ...metadata[field], [name]: value };
+  for (const { field, name } of removed) {
+    const { [name]: _, ...others } = metadata[field] ?? {};
+    metadata[field] = others;
   }
   return { ...object, metadata };
 }

@@ -6,7 +6,7 @@
 import { type JsonObject, type KubernetesObject, numberAt, SlipwayError, textAt, textsAt } from "@slipway/objects";
 import { isHookEvent } from "@slipway/objects/facts";
 import { jsonAnnotationOf, jsonObjectIn } from "../definition/rollout-record.ts";
-import { emptyRecord, type HookRecord, phaseOwing } from "./hook-record.ts";
+import { emptyHookRecord, type HookRecord, phaseOwing } from "./hook-record.ts";
 import { restoredRecordOf } from "./instance-record.ts";
 
 export const hookRecordAnnotation = "slipway/hook-record";
@@ -34,7 +34,7 @@ export function storedHooksOf(instance: KubernetesObject): StoredHooks {
   }
   // An instance that has run without hooks is installed, and any input with hooks differs from what it had.
   const hasRun = numberAt(instance, "status", "reconciled", "generation") !== undefined;
-  return { serial: 0, record: hasRun ? { ...emptyRecord, input: "none" } : undefined };
+  return { serial: 0, record: hasRun ? { ...emptyHookRecord, input: "none" } : undefined };
 }
 
 /** The stored fields that are still true after a restore. */

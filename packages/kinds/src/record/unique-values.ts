@@ -43,7 +43,7 @@ export function showsValue({ metadata, status: _, ...content }: KubernetesObject
 }
 
 /** Whether an earlier state of a marked child has the value already, without its mark or that of a value which it replaces. */
-export function hasUnmarked(earlier: KubernetesObject, marked: KubernetesObject, value: string): boolean {
+export function hasUnmarkedValue(earlier: KubernetesObject, marked: KubernetesObject, value: string): boolean {
   const [before, after] = [uniqueValuesOf(earlier), uniqueValuesOf(marked)];
   const replaces = before.some((each) => split(each).key === split(value).key && !after.includes(each));
   return !before.includes(value) && (showsValue(earlier, value) || !(replaces || showsValue(marked, value)));

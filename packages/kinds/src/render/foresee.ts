@@ -14,11 +14,11 @@ import type { KindSpec } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
 import {
   isMadeUp,
-  placesIn,
   type SampleEdit,
   type SpecCheck,
   SpecSamples,
   specCheckOf,
+  specValuesIn,
 } from "../schema/sample-edits.ts";
 import { renderOffline } from "./offline.ts";
 import type { Renderer } from "./renderer.ts";
@@ -27,7 +27,7 @@ import type { ChildChecker } from "./trial/child-checker.ts";
 import { confirmDefects } from "./trial/confirm-defects.ts";
 import { findDefects } from "./trial/find-defects.ts";
 import { findIdleLines } from "./trial/idle-lines.ts";
-import type { Order } from "./trial/order.ts";
+import type { TrialResult } from "./trial/trial-result.ts";
 
 /** A kind that is published along with the one that nests it. */
 export type NestedKind = Pick<KindSpec, "group" | "kind" | "schema">;
@@ -55,7 +55,7 @@ export async function foresee(
 ): Promise<readonly string[]> {
   const samples = new SpecSamples(kind.schema.spec);
   const trial = new Trial(kind, renderer, samples, nested);
-  const orders: Order[] = [];
+  const orders: TrialResult[] = [];
   const stalls: Stall[] = [];
   const specs = samples.specs();
   for (const spec of specs) {
@@ -72,10 +72,10 @@ export async function foresee(
   const rendered = [...trial.orders];
   const [first] = orders;
   if (first !== undefined && rendered.length === 0) {
-    const failsAlike = ({ spec, failure, hasRead }: Order): boolean =>
+    const failsAlike = ({ spec, failure, hasRead }: TrialResult): boolean =>
       !hasRead &&
       failure !== undefined &&
-      (failure === first.failure || !placesIn(kind.schema.spec, spec).some(isMadeUp));
+      (failure === first.failure || !specValuesIn(kind.schema.spec, spec).some(isMadeUp));
     // The code may only refuse the form of a made-up string, or some of the choices.
     const choices = samples.editsOf(first.spec).filter(({ isChoice, value }) => isChoice && value !== undefined);
     const others = [
@@ -108,7 +108,7 @@ export async function foresee(
 
 class Trial {
   /** Those that have a result, and have seen no live children. */
-  readonly orders: Order[] = [];
+  readonly orders: TrialResult[] = [];
   readonly #kind: KindSpec;
   readonly #renderer: Renderer;
   readonly #samples: SpecSamples;
@@ -124,10 +124,10 @@ class Trial {
   }
 
   /** @param isOnce whether helm runs once, which hides random output */
-  async order(spec: JsonObject, observed: readonly JsonObject[] = [], isOnce = false): Promise<Order> {
+  async order(spec: JsonObject, observed: readonly JsonObject[] = [], isOnce = false): Promise<TrialResult> {
     const { group, version, kind } = this.#kind;
     const seen = { hasRead: false, hasObserved: false, hasSecrets: false, isPartial: false };
-    let selections: Order["selections"] = [];
+    let selections: TrialResult["selections"] = [];
     const render: Renderer["render"] = async (revision, code, input) => {
       const result = await this.#renderer.render(revision, code, input);
       if (result.outcome !== "rendered") return result;
@@ -168,7 +168,7 @@ class Trial {
   }
 
   /** If the render refuses the spec, one optional field may be the cause, and the others are still worth a try. */
-  async orderMost(spec: JsonObject): Promise<Order> {
+  async orderMost(spec: JsonObject): Promise<TrialResult> {
     const whole = await this.order(spec);
     for (const edit of whole.failure === undefined ? [] : this.#samples.editsOf(spec)) {
       if (edit.value !== undefined || edit.steps.length > 1 || this.#rendersLeft-- <= 0) continue;
@@ -179,7 +179,7 @@ class Trial {
   }
 
   /** Makes the edits together, and halves them until it is known which ones stall. */
-  async findStalls(before: Order, edits: readonly SampleEdit[]): Promise<readonly Stall[]> {
+  async findStalls(before: TrialResult, edits: readonly SampleEdit[]): Promise<readonly Stall[]> {
     const [edit] = edits;
     if (edit === undefined || this.#rendersLeft-- <= 0) return [];
     const after = await this.order(this.#samples.edited(before.spec, edits), [], true);
@@ -192,11 +192,11 @@ class Trial {
       ];
     }
     // A render may observe a child in order to keep its value, or to refuse the edit in words of its own.
-    const seeing = ({ spec }: Order): Promise<Order> => this.order(spec, before.children, true);
+    const seeing = ({ spec }: TrialResult): Promise<TrialResult> => this.order(spec, before.children, true);
     return this.#compare(await seeing(before), await seeing(after), edit.field);
   }
 
-  #compare(before: Order, after: Order, field: string): readonly Stall[] {
+  #compare(before: TrialResult, after: TrialResult, field: string): readonly Stall[] {
     const idOf = ({ apiVersion, kind, metadata }: KubernetesObject): string =>
       `${groupOf(apiVersion)}/${kind}/${metadata.namespace}/${metadata.name}`;
     const earlier = new Map(before.children.map((each) => [idOf(each), each]));

@@ -41,9 +41,9 @@ export function whyNoField(path: string, schema: StructuralSchema | undefined, p
   if (path.endsWith(".*")) return `a path has no wildcards. Give up ${passed}${path.slice(0, -2)}.`;
   const name = [...schema.properties.keys()].find((each) => isWithinField(path, `.${each}`));
   // The schema of a custom kind leaves out most of the metadata.
-  const member =
+  const field =
     passed === "" && name === "metadata" ? kubernetesSchema("meta.v1.ObjectMeta") : schema.properties.get(name ?? "");
-  if (name !== undefined) return whyNoField(path.slice(name.length + 1), member, `${passed}.${name}`);
+  if (name !== undefined) return whyNoField(path.slice(name.length + 1), field, `${passed}.${name}`);
   if (schema.additionalProperties || schema.preserveUnknownFields || isWithinField(path, ".metadata")) return undefined;
   const [, unknown = ""] = path.split(/[.[]/);
   const meant = suggest(unknown, schema.properties.keys());

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { listed, placeOfLookup, selectorOf } from "./lookup-rules.ts";
+import { placeOfLookup, selectorOf, sortListed } from "./lookup-rules.ts";
 
 const fixedReads = [{ resource: "configmaps", namespace: "platform" }];
 const list = (selector: unknown) => ({ resource: "secrets", name: "", selector: JSON.stringify(selector) });
@@ -54,11 +54,11 @@ test.each([
 
 test("a list is ordered by namespace and name, and has a limit", () => {
   const at = (namespace: string, name: string) => ({ apiVersion: "v1", kind: "Secret", metadata: { namespace, name } });
-  expect(listed(list(""), [at("a-b", "a"), at("a", "z"), at("a", "b")])).toEqual([
+  expect(sortListed(list(""), [at("a-b", "a"), at("a", "z"), at("a", "b")])).toEqual([
     at("a", "b"),
     at("a", "z"),
     at("a-b", "a"),
   ]);
-  expect(listed(list(""), Array(1000).fill(at("a", "a")))).toHaveLength(1000);
-  expect(() => listed(list(""), Array(1001).fill(at("a", "a")))).toThrow("the limit is 1000");
+  expect(sortListed(list(""), Array(1000).fill(at("a", "a")))).toHaveLength(1000);
+  expect(() => sortListed(list(""), Array(1001).fill(at("a", "a")))).toThrow("the limit is 1000");
 });

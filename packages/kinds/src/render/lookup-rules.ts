@@ -15,7 +15,7 @@ import {
 } from "@slipway/objects";
 import type { KindSpec } from "../definition/kind-definition.ts";
 import { hasRight, type Right, type Rights } from "../definition/rights.ts";
-import type { ResourceScope, Selection } from "./object-source.ts";
+import type { AllowedLookup, ResourceScope } from "./object-source.ts";
 import { RenderFailure, RightsDropped } from "./render-failure.ts";
 import type { Lookup } from "./renderer.ts";
 
@@ -39,7 +39,7 @@ export function describeLookup({ resource, name, selector }: Lookup): string {
  *
  * @throws {RenderFailure} if the call is not allowed, or its resource is not served yet.
  */
-export function selectionOf(lookup: Lookup, scope: ResourceScope, bounds: ReadBounds): Selection {
+export function selectionOf(lookup: Lookup, scope: ResourceScope, bounds: ReadBounds): AllowedLookup {
   const call = describeLookup(lookup);
   const meant = placeAsDeclared(lookup, scope !== "Cluster", bounds);
   if (!isDeclared(lookup, bounds)) throw new RenderFailure("NotAllowed", `${call}: add the resource to reads.`);
@@ -49,7 +49,8 @@ export function selectionOf(lookup: Lookup, scope: ResourceScope, bounds: ReadBo
   ) {
     throw new RenderFailure("NotAllowed", `${call}: no object can have that name.`);
   }
-  if (scope === "unserved") throw new RenderFailure("Waiting", `${call}: the cluster does not serve that resource yet`);
+  if (scope === "not served")
+    throw new RenderFailure("Waiting", `${call}: the cluster does not serve that resource yet`);
   const place = meant ?? placeOfLookup(lookup, scope !== "Cluster", bounds);
   if ("refusal" in place) {
     const mayBeAllowed = scope === "unknown" && "namespace" in placeOfLookup(lookup, false, bounds);
@@ -167,7 +168,7 @@ function invalid(fact: string): never {
  *
  * @throws {RenderFailure} if there are too many objects.
  */
-export function listed(lookup: Lookup, found: readonly KubernetesObject[]): KubernetesObject[] {
+export function sortListed(lookup: Lookup, found: readonly KubernetesObject[]): KubernetesObject[] {
   if (found.length > MAX_LISTED) {
     const fact = `${describeLookup(lookup)} finds ${found.length} objects, and the limit is ${MAX_LISTED}.`;
     throw new RenderFailure("RenderFailed", `${fact} Narrow the selector.`);

@@ -5,16 +5,16 @@ import type { Lookup } from "./renderer.ts";
 export interface ObjectSource {
   scopeOf(resource: string): ResourceScope;
   /** @param onBytes is told the size of each piece of an answer that arrives over a network */
-  find(selection: Selection, onBytes?: (bytes: number) => void): Promise<readonly KubernetesObject[]>;
+  find(selection: AllowedLookup, onBytes?: (bytes: number) => void): Promise<readonly KubernetesObject[]>;
   /** Converts a child, or returns it as it is if that cannot be done. Returns `undefined` if the child is gone. */
   inVersion(child: KubernetesObject, version: string): Promise<KubernetesObject | undefined>;
 }
 
 /** The scope of a custom resource is `unknown` without a cluster, and `unserved` in a cluster that lacks its CRD. */
-export type ResourceScope = Scope | "unknown" | "unserved";
+export type ResourceScope = Scope | "unknown" | "not served";
 
 /** A call of `lookup` or `list` that is allowed. */
-export interface Selection {
+export interface AllowedLookup {
   readonly lookup: Lookup;
   /** `""` for a cluster-scoped resource, and for a list that spans all namespaces. */
   readonly namespace: string;

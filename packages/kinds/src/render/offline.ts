@@ -24,7 +24,7 @@ import { metadataForRender } from "./instance-metadata.ts";
 import { isOfResource, offlineSource } from "./offline-source.ts";
 import type { Lookup, Renderer, RenderInput } from "./renderer.ts";
 import { resolveRender } from "./resolver.ts";
-import { findLeak } from "./status-leak.ts";
+import { findStatusLeak } from "./status-leak.ts";
 
 export interface OfflineOptions {
   readonly renderer: Renderer;
@@ -114,7 +114,7 @@ function admitInstance(kind: KindSpec, instance: JsonObject): Pick<RenderInput, 
 }
 
 function findStatusProblems({ schema }: KindSpec, status: JsonObject, secrets: SecretValues): readonly string[] {
-  const leak = findLeak(status, secrets);
+  const leak = findStatusLeak(status, secrets);
   if (leak !== undefined) return [leak];
   const { problems } = admitMember("status", status, schema.status ?? { type: "object" });
   return problems.map((problem) => `render returned an invalid status: ${problem}`);

@@ -22,6 +22,6 @@ export function mayVary(record: ReadRecord): boolean {
 }
 
 /** Whether the reads that need no request would get the same answers from `known`. Watches report changes of the others. */
-export function isCurrent(record: ReadRecord, known: KnownState): boolean {
+export function areReadsCurrent(record: ReadRecord, known: KnownState): boolean {
   return record.every(({ question, digest }) => (sortOf(question).digest?.(question, known) ?? digest) === digest);
 }

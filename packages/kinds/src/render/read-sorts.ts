@@ -6,7 +6,7 @@ import { byCodeUnit, formatJson, type KubernetesObject } from "@slipway/objects"
 import { hashOf } from "../definition/hash.ts";
 import type { Question } from "../guest/protocol.ts";
 import { findChild } from "./find-child.ts";
-import { listed, type ReadBounds, selectionOf } from "./lookup-rules.ts";
+import { type ReadBounds, selectionOf, sortListed } from "./lookup-rules.ts";
 import type { ObjectSource } from "./object-source.ts";
 import type { RenderInput } from "./renderer.ts";
 
@@ -50,7 +50,7 @@ const sorts: { readonly [Asked in Question as Asked["sort"]]: ReadSort<Asked> } 
   },
   list: {
     fetch: async (list, { source, bounds, onBytes }) =>
-      listed(list, await source.find(selectionOf(list, source.scopeOf(list.resource), bounds), onBytes)),
+      sortListed(list, await source.find(selectionOf(list, source.scopeOf(list.resource), bounds), onBytes)),
   },
 };
 

@@ -54,15 +54,15 @@ interface ChartContext {
 }
 
 /** A read, with the objects that were fetched for it. */
-export interface Fetched extends Read {
+export interface FetchedRead extends Read {
   readonly objects: readonly KubernetesObject[];
   /** Only for a chart. */
   readonly output?: ChartOutput | undefined;
 }
 
-export interface Resolved extends Extract<RenderResult, { outcome: "rendered" }> {
+export interface ResolvedRender extends Extract<RenderResult, { outcome: "rendered" }> {
   readonly reads: ReadRecord;
-  readonly fetched: readonly Fetched[];
+  readonly fetched: readonly FetchedRead[];
   /** The state that the render has seen, with the values that it has generated. */
   readonly known: KnownState;
 }
@@ -75,8 +75,8 @@ export interface Resolved extends Extract<RenderResult, { outcome: "rendered" }>
 export async function resolveRender(
   options: ResolverOptions,
   values: RenderInput["secrets"],
-  given: readonly Fetched[] = [],
-): Promise<Resolved> {
+  given: readonly FetchedRead[] = [],
+): Promise<ResolvedRender> {
   const { renderer, revision, bounds, secrets } = options;
   const input = {
     ...options.input,
@@ -91,13 +91,13 @@ export async function resolveRender(
   for (const name of input.publicNames ?? []) secrets.addPublicName(name);
   secrets.addGenerated(values);
   secrets.addOwnObjects(input.observed);
-  const fetched: Fetched[] = [];
+  const fetched: FetchedRead[] = [];
   const generated: Record<string, string> = {};
   const keep = (more: RenderInput["secrets"]): void => {
     secrets.addGenerated(more);
     input.secrets = { ...values, ...Object.assign(generated, more) };
   };
-  const run = (answers: readonly Fetched[]): Promise<RenderResult> =>
+  const run = (answers: readonly FetchedRead[]): Promise<RenderResult> =>
     renderer.render(revision.name, revision.code, { ...input, ...answersOf(answers) });
   for (;;) {
     const result = await run(fetched);
@@ -130,9 +130,9 @@ export async function resolveRender(
  * The sorts of the reads in `earlier` that would get another answer now. A question that the present render no longer asks
  * is asked here, and counts as changed if that is refused.
  */
-export async function findChanged(
+export async function findChangedReads(
   earlier: ReadRecord,
-  { reads, known }: Resolved,
+  { reads, known }: ResolvedRender,
   options: ResolverOptions,
 ): Promise<ReadonlySet<Question["sort"]>> {
   const digests = new Map(reads.map(({ question, digest }) => [keyOfQuestion(question), digest]));
@@ -168,7 +168,7 @@ async function fetchAnswer(
   usedBytes: number,
   options: ResolverOptions,
   chart?: PendingChart,
-): Promise<Fetched> {
+): Promise<FetchedRead> {
   const { source, bounds, maxBytes = maxReadBytes } = options;
   let bytes = 0;
   const onBytes = (more: number): void => {
@@ -209,7 +209,7 @@ async function renderChart(
 }
 
 /** Puts the fetched objects into the form in which a renderer takes them. */
-function answersOf(fetched: readonly Fetched[]): Pick<RenderInput, "lookups" | "answers"> {
+function answersOf(fetched: readonly FetchedRead[]): Pick<RenderInput, "lookups" | "answers"> {
   const [lookups, answers]: [Answer[], Record<string, readonly KubernetesObject[]>] = [[], {}];
   for (const { question, objects } of fetched) {
     if (question.sort === "lookup") lookups.push({ ...question, object: objects[0] });
@@ -224,7 +224,7 @@ function assumedQuestions(observes: boolean): readonly Question[] {
   return [{ sort: "labels" }, { sort: "annotations" }, ...(observes ? [{ sort: "children" } as const] : [])];
 }
 
-function recordOf(asked: readonly Question[], known: KnownState, fetched: readonly Fetched[]): ReadRecord {
+function recordOf(asked: readonly Question[], known: KnownState, fetched: readonly FetchedRead[]): ReadRecord {
   const generated = Object.keys(known.secrets).map((key): Question => ({ sort: "secret", key }));
   const unfetched = [...asked, ...generated].filter((question) => findRead(fetched, question) === undefined);
   return [
@@ -233,7 +233,7 @@ function recordOf(asked: readonly Question[], known: KnownState, fetched: readon
   ];
 }
 
-function findRead(answers: readonly Fetched[], question: Question): Fetched | undefined {
+function findRead(answers: readonly FetchedRead[], question: Question): FetchedRead | undefined {
   return answers.find((each) => keyOfQuestion(each.question) === keyOfQuestion(question));
 }
 

@@ -101,10 +101,10 @@ function convertNode(node: JsonValue, place: Place): JsonObject {
   }
   if (rest.type !== undefined && isJsonArray(rest.type)) {
     const { type: types, default: value, ...shared } = rest;
-    const members = (types as JsonValue[]).map((type) =>
+    const alternatives = (types as JsonValue[]).map((type) =>
       convertPlain(type === "null" ? { type } : { ...shared, type }, place),
     );
-    return { ...mergeUnion(members), ...(value === undefined || value === null ? {} : { default: value }) };
+    return { ...mergeUnion(alternatives), ...(value === undefined || value === null ? {} : { default: value }) };
   }
   if (allOf === undefined || !isJsonArray(allOf)) return convertPlain(rest, place);
   const type = rest.type === undefined ? {} : { type: rest.type };
@@ -141,8 +141,8 @@ function convertPlain(node: JsonObject, place: Place): JsonObject {
   if (node.const !== undefined) schema.enum = [node.const];
   if (schema.enum !== undefined && schema.type === undefined && !node["x-kubernetes-int-or-string"]) {
     const { enum: _, ...rest } = schema;
-    const members = listAt(schema, "enum").map((value) => ({ type: typeOf(value), enum: [value] }));
-    return { ...mergeUnion(members), ...rest };
+    const alternatives = listAt(schema, "enum").map((value) => ({ type: typeOf(value), enum: [value] }));
+    return { ...mergeUnion(alternatives), ...rest };
   }
   // With the type number, Kubernetes would take 1.5 for the constant 1.
   if (schema.type === "number" && schema.enum !== undefined && listAt(schema, "enum").every(Number.isInteger)) {

@@ -60,8 +60,8 @@ export function mapObjectsAt(object: JsonObject, path: Path, change: (found: Jso
     if (step === undefined) return change(value);
     const names = step === "*" ? Object.keys(value) : [step];
     const changed = names.flatMap((name) => {
-      const member = getMember(value, name);
-      return member === undefined ? [] : [[name, visit(member, rest)] as const];
+      const field = getMember(value, name);
+      return field === undefined ? [] : [[name, visit(field, rest)] as const];
     });
     return { ...value, ...Object.fromEntries(changed) };
   };

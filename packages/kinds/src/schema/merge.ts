@@ -17,9 +17,9 @@ const RULES = "x-kubernetes-validations";
 
 /** @param all converted schemas, and `{ type: "null" }` */
 export function mergeUnion(all: readonly JsonObject[]): JsonObject {
-  const members = all.filter(({ type }) => type !== "null");
-  const merged = mergeValues(members);
-  if (members.length === all.length) return merged;
+  const variants = all.filter(({ type }) => type !== "null");
+  const merged = mergeValues(variants);
+  if (variants.length === all.length) return merged;
   const { enum: values, ...rest } = merged;
   if (values === undefined) return { ...merged, nullable: true };
   // Kubernetes checks null against an enum and never finds it there. Rules skip null.
@@ -31,20 +31,20 @@ export function mergeUnion(all: readonly JsonObject[]): JsonObject {
   ]);
 }
 
-function mergeValues(members: readonly JsonObject[]): JsonObject {
-  const [first] = members;
+function mergeValues(variants: readonly JsonObject[]): JsonObject {
+  const [first] = variants;
   if (first === undefined) throw new Unsupported("a field needs a type other than null.");
-  if (members.length === 1) return first;
-  const types = [...new Set(members.map(({ type }) => String(type ?? "")))].sort(byCodeUnit).join();
-  if (types === "object") return mergeTagged(members);
-  if (members.every((member) => member.enum !== undefined) && /^(?:\w+|integer,number)$/.test(types)) {
-    const values = [...new Set(members.flatMap((member) => listAt(member, "enum")))];
+  if (variants.length === 1) return first;
+  const types = [...new Set(variants.map(({ type }) => String(type ?? "")))].sort(byCodeUnit).join();
+  if (types === "object") return mergeTagged(variants);
+  if (variants.every((variant) => variant.enum !== undefined) && /^(?:\w+|integer,number)$/.test(types)) {
+    const values = [...new Set(variants.flatMap((variant) => listAt(variant, "enum")))];
     return { type: types.replace("integer,", ""), enum: values };
   }
-  const isWhole = (member: JsonObject): boolean =>
-    member.type === "integer" || (member.enum !== undefined && listAt(member, "enum").every(Number.isInteger));
-  const [numbers, texts] = [members.filter(isWhole), members.filter(({ type }) => type === "string")];
-  if (numbers.length > 0 && texts.length > 0 && numbers.length + texts.length === members.length) {
+  const isWhole = (variant: JsonObject): boolean =>
+    variant.type === "integer" || (variant.enum !== undefined && listAt(variant, "enum").every(Number.isInteger));
+  const [numbers, texts] = [variants.filter(isWhole), variants.filter(({ type }) => type === "string")];
+  if (numbers.length > 0 && texts.length > 0 && numbers.length + texts.length === variants.length) {
     const { type: _, enum: numberValues, ...number } = mergeValues(numbers);
     const { type: __, enum: textValues, ...text } = mergeValues(texts);
     const either = { ...number, ...text, "x-kubernetes-int-or-string": true };
@@ -60,15 +60,15 @@ function mergeValues(members: readonly JsonObject[]): JsonObject {
 }
 
 /** The result has the fields of all members, and rules for which of them each tag requires and allows. */
-function mergeTagged(members: readonly JsonObject[]): JsonObject {
-  const fieldsOf = (member: JsonObject): JsonObject => objectAt(member, "properties");
-  const names = [...new Set(members.flatMap((member) => Object.keys(fieldsOf(member))))];
+function mergeTagged(variants: readonly JsonObject[]): JsonObject {
+  const fieldsOf = (variant: JsonObject): JsonObject => objectAt(variant, "properties");
+  const names = [...new Set(variants.flatMap((variant) => Object.keys(fieldsOf(variant))))];
   const tagsOf = (some: readonly JsonObject[], name: string): JsonValue[] =>
-    some.flatMap((member) => listAt(member, "properties", name, "enum"));
+    some.flatMap((variant) => listAt(variant, "properties", name, "enum"));
   const tag = names.find(
     (name) =>
-      members.every((member) => tagsOf([member], name).length > 0) &&
-      new Set(tagsOf(members, name)).size === tagsOf(members, name).length,
+      variants.every((variant) => tagsOf([variant], name).length > 0) &&
+      new Set(tagsOf(variants, name)).size === tagsOf(variants, name).length,
   );
   if (tag === undefined) {
     throw new Unsupported(
@@ -80,8 +80,8 @@ function mergeTagged(members: readonly JsonObject[]): JsonObject {
   const when = (some: readonly JsonObject[]): string => `when ${tag} is ${tagsOf(some, tag).join(" or ")}`;
   const required = [tag];
   const properties = names.map((name) => {
-    const having = members.filter((member) => Object.hasOwn(fieldsOf(member), name));
-    const schemas = having.map((member) => fieldsOf(member)[name] as JsonObject);
+    const having = variants.filter((variant) => Object.hasOwn(fieldsOf(variant), name));
+    const schemas = having.map((variant) => fieldsOf(variant)[name] as JsonObject);
     if (name === tag) return [name, { ...Object.assign({}, ...schemas), ...mergeValues(schemas) }];
     const schema = schemas[0] as JsonObject;
     if (!schemas.every((other) => jsonEquals({ ...other, description: "" }, { ...schema, description: "" }))) {
@@ -89,8 +89,8 @@ function mergeTagged(members: readonly JsonObject[]): JsonObject {
         `the members of this union give ${name} different schemas. Use one schema, or different names.`,
       );
     }
-    const requiring = having.filter((member) => textsAt(member, "required").includes(name));
-    if (requiring.length === members.length) required.push(name);
+    const requiring = having.filter((variant) => textsAt(variant, "required").includes(name));
+    if (requiring.length === variants.length) required.push(name);
     else if (requiring.length > 0 && schema.nullable !== true) {
       rules.push({
         rule: `has(${celField(name)}) || !(${isOneOf(requiring)})`,
@@ -98,7 +98,7 @@ function mergeTagged(members: readonly JsonObject[]): JsonObject {
       });
     }
     // The API server adds a default whatever the tag is.
-    if (having.length < members.length && schema.default === undefined) {
+    if (having.length < variants.length && schema.default === undefined) {
       rules.push({
         rule: `!has(${celField(name)}) || ${isOneOf(having)}`,
         message: `${name} is allowed only ${when(having)}`,
@@ -106,12 +106,12 @@ function mergeTagged(members: readonly JsonObject[]): JsonObject {
     }
     return [name, schema];
   });
-  for (const member of members) {
-    for (const own of listAt(member, RULES) as JsonObject[]) {
-      rules.push({ ...own, rule: `!(${isOneOf([member])}) || (${valueAt(own, "rule")})` });
+  for (const variant of variants) {
+    for (const own of listAt(variant, RULES) as JsonObject[]) {
+      rules.push({ ...own, rule: `!(${isOneOf([variant])}) || (${valueAt(own, "rule")})` });
     }
   }
-  const isOpen = members.some((member) => member["x-kubernetes-preserve-unknown-fields"] === true);
+  const isOpen = variants.some((variant) => variant["x-kubernetes-preserve-unknown-fields"] === true);
   return {
     type: "object",
     properties: Object.fromEntries(properties),

@@ -80,10 +80,10 @@ export class SpecResolver {
   /** The value of a field, without the defaults of its renamed members, which the served schema no longer has. */
   #withoutStoredDefaults(value: JsonValue | undefined, field: Path): JsonValue | undefined {
     return Object.entries(this.names.storedDefaults).reduce((rest, [name, stored]) => {
-      const member = parsePath(name).slice(field.length);
-      const isMember = member.length > 0 && isWithin(parsePath(name), field);
-      const isStored = isMember && isJsonObject(rest) && jsonEquals(memberAt(rest, ...member), stored);
-      return isStored ? withValueAt(rest, member, undefined) : rest;
+      const inner = parsePath(name).slice(field.length);
+      const isInner = inner.length > 0 && isWithin(parsePath(name), field);
+      const isStored = isInner && isJsonObject(rest) && jsonEquals(memberAt(rest, ...inner), stored);
+      return isStored ? withValueAt(rest, inner, undefined) : rest;
     }, value);
   }
 

@@ -16,7 +16,7 @@ export interface SampleEdit {
 }
 
 /** One value in a spec, with its schema. */
-export interface Place {
+export interface SpecValue {
   readonly steps: Steps;
   readonly node: JsonObject;
   readonly value: JsonValue;
@@ -60,7 +60,9 @@ export class SpecSamples {
 
   /** Copies of a spec whose strings have other forms, such as that of an image or a URL. */
   withUsualTexts(spec: JsonObject): readonly JsonObject[] {
-    const places = placesIn(this.#schema, spec).filter(({ value, node }) => typeof value === "string" && !node.enum);
+    const places = specValuesIn(this.#schema, spec).filter(
+      ({ value, node }) => typeof value === "string" && !node.enum,
+    );
     if (places.length === 0) return [];
     return usualTexts.map((text) =>
       places.reduce((copy, { steps }) => {
@@ -72,7 +74,7 @@ export class SpecSamples {
 
   /** The edits of one field each that the schema allows, those of outer fields first. */
   editsOf(spec: JsonObject): readonly SampleEdit[] {
-    return placesIn(this.#schema, spec).flatMap(({ steps, node, value, isOptional }) => {
+    return specValuesIn(this.#schema, spec).flatMap(({ steps, node, value, isOptional }) => {
       const field = `spec${steps.map((step) => (typeof step === "number" ? "[]" : `.${step}`)).join("")}`;
       const isAllowed = (other: JsonValue | undefined): boolean =>
         !jsonEquals(other, value) && this.#accepts(withAt(spec, steps, other), spec);
@@ -108,20 +110,20 @@ export class SpecSamples {
 }
 
 /** Whether the author has not offered this value, as a default or as a choice. */
-export function isMadeUp({ node, value }: Place): boolean {
+export function isMadeUp({ node, value }: SpecValue): boolean {
   return typeof value !== "object" && typeof value !== "boolean" && node.enum === undefined && node.default !== value;
 }
 
-export function placesIn(schema: JsonObject, spec: JsonObject): readonly Place[] {
-  const places: Place[] = [{ steps: [], node: schema, value: spec, isOptional: false }];
+export function specValuesIn(schema: JsonObject, spec: JsonObject): readonly SpecValue[] {
+  const places: SpecValue[] = [{ steps: [], node: schema, value: spec, isOptional: false }];
   for (const { steps, node, value } of places) {
     if (isJsonArray(value) && value[0] !== undefined)
       places.push({ steps: [...steps, 0], node: objectAt(node, "items"), value: value[0], isOptional: false });
-    for (const [name, member] of isJsonObject(value) ? Object.entries(value) : []) {
+    for (const [name, inner] of isJsonObject(value) ? Object.entries(value) : []) {
       const isDeclared = Object.hasOwn(objectAt(node, "properties"), name);
       const own = isDeclared ? objectAt(node, "properties", name) : objectAt(node, "additionalProperties");
       const isOptional = isDeclared && own.default === undefined; // a required one is refused later
-      if (member !== undefined) places.push({ steps: [...steps, name], node: own, value: member, isOptional });
+      if (inner !== undefined) places.push({ steps: [...steps, name], node: own, value: inner, isOptional });
     }
   }
   return places.slice(1);
@@ -142,8 +144,8 @@ function withAt(spec: JsonObject, steps: Steps, value: JsonValue | undefined): J
       return isJsonArray(present)
         ? present.map((each, at) => (at === step ? (put(each, rest) ?? each) : each))
         : present;
-    const { [step]: member, ...others } = objectAt(present);
-    const next = put(member, rest);
+    const { [step]: inner, ...others } = objectAt(present);
+    const next = put(inner, rest);
     return next === undefined ? others : { ...objectAt(present), [step]: next };
   };
   return objectAt(put(spec, steps));

@@ -39,13 +39,13 @@ export function sampleSpec(
       return node.default ?? usualTexts.find((text) => fits(node, text)) ?? "a";
     }
     const required = isJsonArray(node.required) ? node.required : [];
-    const members = Object.entries(objectAt(node, "properties"))
-      .filter(([name, member]) => hasOptional || required.includes(name) || "default" in objectAt(member))
-      .map(([name, member]) => [name, sample(objectAt(member), `${path}.${name}`)]);
+    const fields = Object.entries(objectAt(node, "properties"))
+      .filter(([name, field]) => hasOptional || required.includes(name) || "default" in objectAt(field))
+      .map(([name, field]) => [name, sample(objectAt(field), `${path}.${name}`)]);
     if (isJsonObject(node.additionalProperties) || node["x-kubernetes-preserve-unknown-fields"] === true) {
-      members.push(["key", sample(objectAt(node, "additionalProperties"), `${path}.*`)]);
+      fields.push(["key", sample(objectAt(node, "additionalProperties"), `${path}.*`)]);
     }
-    return Object.fromEntries(members);
+    return Object.fromEntries(fields);
   };
   return { spec: objectAt(sample(schema, "spec")), freeTexts };
 }

@@ -9,7 +9,7 @@ import { comesEarly } from "../../release/decide/arrival.ts";
 import { saveRevision, storedRevisions } from "../revisions.ts";
 import { acceptDefinition } from "./accept-definition.ts";
 import { dropFormerFields } from "./change-of-publisher.ts";
-import { protectDefinition, releaseDefinition } from "./delete-definition.ts";
+import { finalizeDefinition, protectDefinition } from "./delete-definition.ts";
 import { findDroppedRights } from "./dropped-rights.ts";
 import { type KindRunner, type KindRunners, needsDiscovery } from "./kind-runners.ts";
 import { noteDeclared } from "./note-declared.ts";
@@ -39,7 +39,7 @@ export interface Admission {
 }
 
 /** In milliseconds. */
-const intervals = { unserved: 5_000, refused: 15_000 } as const;
+const intervals = { notServed: 5_000, refused: 15_000 } as const;
 
 /** Returns `undefined` if the definition was deleted, and is now let go. */
 export async function admitDefinition(
@@ -54,8 +54,9 @@ export async function admitDefinition(
     cluster,
   );
   const { name = "", deletionTimestamp } = stored.metadata;
-  const deletion = deletionTimestamp === undefined ? undefined : await release(stored, cluster, runners.get(name));
-  if (deletionTimestamp !== undefined && deletion === undefined) return void (await rights.release(stored));
+  const deletion =
+    deletionTimestamp === undefined ? undefined : await finishDeletion(stored, cluster, runners.get(name));
+  if (deletionTimestamp !== undefined && deletion === undefined) return void (await rights.discard(stored));
   const revision = await revisionOf(stored, stored, storedRevisions(name, cluster));
   const instances = runners.get(name)?.controller.kind.instances;
   const running = instances?.isComplete ? instances.revisions.inUse() : undefined;
@@ -78,7 +79,7 @@ export async function admitDefinition(
   if (kind?.instances.isComplete) await rights.ensure(stored);
   const delayMs =
     kind && needsDiscovery(kind.state, kind)
-      ? intervals.unserved
+      ? intervals.notServed
       : (blocker ?? deletion)
         ? intervals.refused
         : Infinity;
@@ -97,7 +98,7 @@ export async function admitDefinition(
 }
 
 /** Lets a deleted definition go, or returns what keeps it. */
-function release(
+function finishDeletion(
   definition: KindDefinition,
   cluster: CachedClient,
   runner: KindRunner | undefined,
@@ -105,5 +106,5 @@ function release(
   const kind = runner?.controller.kind;
   const cached =
     kind === undefined || kind.failure !== undefined ? [] : kind.instances.summaries().map(({ key }) => key);
-  return releaseDefinition(definition, cached, cluster);
+  return finalizeDefinition(definition, cached, cluster);
 }

@@ -30,7 +30,7 @@ export async function protectDefinition(found: KubernetesObject, cluster: Cached
  * @param cached the keys of the instances that a working watch shows. Only the server can say that there are none.
  * @returns what keeps it, if anything does
  */
-export async function releaseDefinition(
+export async function finalizeDefinition(
   definition: KindDefinition,
   cached: readonly string[],
   cluster: CachedClient,

@@ -7,7 +7,7 @@ import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { reconciling, stalled } from "../../definition/outcome.ts";
 import { droppedRights } from "../../definition/rights.ts";
 import type { RunningKind } from "../../instances/cache/running-kind.ts";
-import { describeNeeds, judgeDefinition, type Need } from "../../preview/definitions/judge-definition.ts";
+import { describeNeeds, judgeDefinition, type NeededRight } from "../../preview/definitions/judge-definition.ts";
 import { nameOf, nests } from "../../release/stored/links.ts";
 import { loadRevisions, storedRevisions } from "../revisions.ts";
 import type { DefinitionOutcome } from "./report-definition.ts";
@@ -16,7 +16,7 @@ import type { DefinitionOutcome } from "./report-definition.ts";
 const codeWaits = "New code waits until then.";
 
 interface Verdict {
-  readonly needs: readonly Need[];
+  readonly needs: readonly NeededRight[];
   /** Present if the definition's code has to wait. */
   readonly blocker?: DefinitionOutcome | undefined;
 }
@@ -24,7 +24,7 @@ interface Verdict {
 /** An instance is rendered again only if it or the definition has changed. */
 const memories = new WeakMap<
   RunningKind,
-  { readonly generation: number | undefined; readonly known: WeakMap<KubernetesObject, readonly Need[]> }
+  { readonly generation: number | undefined; readonly known: WeakMap<KubernetesObject, readonly NeededRight[]> }
 >();
 
 /**
@@ -65,13 +65,13 @@ export async function findDroppedRights(
 }
 
 /** A rollout that is moving may yet end the needs, so they are reported once it rests. */
-export function withNeeds(outcome: DefinitionOutcome, needs: readonly Need[] = []): DefinitionOutcome {
+export function withNeededRights(outcome: DefinitionOutcome, needs: readonly NeededRight[] = []): DefinitionOutcome {
   if (needs.length === 0 || outcome.state === "reconciling") return outcome;
   const message = `${describe(needs)} The rollout: ${outcome.message}`;
   return outcome.state === "stalled" ? { ...outcome, message } : stalled("NotAllowed", message);
 }
 
-function describe(needs: readonly Need[]): string {
+function describe(needs: readonly NeededRight[]): string {
   const sentences = describeNeeds(needs).map(
     ({ entry, setting, fact }) => `Put ${entry} back into \`${setting}\`, because ${fact}.`,
   );
@@ -83,11 +83,11 @@ function describe(needs: readonly Need[]): string {
  *
  * @param needs absent if they are not known
  */
-export function withNested(
+export function withNestedKinds(
   status: DefinitionStatus,
   definition: KindDefinition,
   all: readonly KindDefinition[],
-  needs: readonly Need[] | undefined,
+  needs: readonly NeededRight[] | undefined,
 ): DefinitionStatus {
   const { rollout } = status;
   if (rollout?.release === undefined) return status;

@@ -8,9 +8,9 @@ import { GrantStore } from "../../instances/cache/grant-store.ts";
 import { ifForbidden } from "../../instances/cluster/faults.ts";
 import type { InstanceController } from "../../instances/instance-controller.ts";
 import { deleteCopy } from "../../instances/unique/delete-copy.ts";
-import { isMadeBy, readListed } from "../../instances/unique/settle-values.ts";
-import { hasLive, isOutsider } from "../../instances/unique/who-may-use.ts";
-import { type Grant, type Grantee, idOf, justGranted } from "../../record/grant.ts";
+import { mayCreateResourceOf, readGrantedChild } from "../../instances/unique/settle-values.ts";
+import { isOutsider, mayStillHaveValue } from "../../instances/unique/who-may-use.ts";
+import { type Grant, type Grantee, instanceLabelOf, justGranted } from "../../record/grant.ts";
 import { showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
 
 /** In milliseconds. `restore` is how long a restored grant waits for its instance. */
@@ -80,7 +80,7 @@ export class GrantKeeper implements AsyncDisposable {
     const owner = kind.instances
       .summaries()
       .filter(({ namespace }) => !namespace || !ref.namespace || namespace === ref.namespace)
-      .find(({ key }) => idOf({ ...parseKey(key), definition }) === live.metadata.labels?.[instanceLabel]);
+      .find(({ key }) => instanceLabelOf({ ...parseKey(key), definition }) === live.metadata.labels?.[instanceLabel]);
     await deleteCopy(live, value, owner && kind.instances.get(owner.key), kind);
     return undefined;
   }
@@ -107,13 +107,13 @@ export class GrantKeeper implements AsyncDisposable {
 
     const reader = client.as({ name: kindUser(definition), groups: ["system:authenticated"] });
     for (const ref of grantee.children) {
-      const live = await readListed(ref, reader, signal).catch(ifForbidden(() => "forbidden" as const));
-      const isMade = isDefined && kind && isMadeBy(kind, ref);
-      if (live === "forbidden" ? isMade : live && hasLive(grantee, live, grant)) return waits.child;
+      const live = await readGrantedChild(ref, reader, signal).catch(ifForbidden(() => "forbidden" as const));
+      const isMade = isDefined && kind && mayCreateResourceOf(kind, ref);
+      if (live === "forbidden" ? isMade : live && mayStillHaveValue(grantee, live, grant)) return waits.child;
     }
     if (isDefined && kind && (await client.get({ ...kind.served.kind, namespace, name }, { signal })))
       return waits.child;
-    if (!isCached()) await this.store.release(grant, grantee);
+    if (!isCached()) await this.store.revoke(grant, grantee);
     return undefined;
   }
 }

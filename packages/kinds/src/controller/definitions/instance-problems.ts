@@ -17,13 +17,13 @@ export interface InstanceProblems {
 type Subject = Pick<InstanceSummary, "key" | "namespace" | "reason" | "isStalled" | "failing">;
 
 /** Namespaces take turns, so that one tenant's many problems do not hide another's only one. */
-export function problemsOf(instances: readonly Subject[]): InstanceProblems {
+export function instanceProblemsOf(instances: readonly Subject[]): InstanceProblems {
   const troubled = instances
     .filter(({ isStalled, failing }) => isStalled || failing)
     .sort((a, b) => byCodeUnit(a.key, b.key));
   const chosen = [...groupBy(troubled, ({ namespace }) => namespace).values()]
-    .flatMap((some) => some.map((instance, turn) => ({ instance, turn })))
-    .sort((a, b) => a.turn - b.turn)
+    .flatMap((some) => some.map((instance, rank) => ({ instance, rank })))
+    .sort((a, b) => a.rank - b.rank)
     .slice(0, maxNamedInstances);
   const named = chosen.flatMap(({ instance: { key, reason, isStalled, failing = [] } }) =>
     [...(isStalled ? [{ condition: "Stalled", reason }] : []), ...failing].map((problem) => ({

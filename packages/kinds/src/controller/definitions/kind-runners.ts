@@ -16,7 +16,7 @@ import { KindRollouts } from "../releases/kind-rollouts.ts";
 import { RecordCache } from "../releases/record-cache.ts";
 import { loadRevisions } from "../revisions.ts";
 import { GrantKeeper } from "./grant-keeper.ts";
-import { type InstanceProblems, problemsOf } from "./instance-problems.ts";
+import { type InstanceProblems, instanceProblemsOf } from "./instance-problems.ts";
 import { UndoGuard } from "./undo-guard.ts";
 
 export interface KindsControllerOptions {
@@ -135,7 +135,7 @@ export class KindRunners implements AsyncDisposable {
           queueLength: controller?.queueLength ?? 0,
           instances,
           stalled,
-          problems: problemsOf(all),
+          problems: instanceProblemsOf(all),
           phase: kindPhaseOf(stored),
         };
       });

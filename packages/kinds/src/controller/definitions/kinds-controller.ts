@@ -10,11 +10,11 @@ import { reconciling } from "../../definition/outcome.ts";
 import { findTransition } from "../../instances/transition.ts";
 import { nameOf, nestedKinds } from "../../release/stored/links.ts";
 import { NamespaceCache } from "../releases/namespace-cache.ts";
-import { type Participant, ReleaseRunner, type StepResult } from "../releases/release-runner.ts";
+import { type ParticipatingKind, ReleaseRunner, type StepResult } from "../releases/release-runner.ts";
 import { forgetRevisions, loadRevisions } from "../revisions.ts";
 import { type Admission, admitDefinition } from "./admit-definition.ts";
 import { withDeletion } from "./delete-definition.ts";
-import { findDroppedRights, withNeeds, withNested } from "./dropped-rights.ts";
+import { findDroppedRights, withNeededRights, withNestedKinds } from "./dropped-rights.ts";
 import { type KindRunner, KindRunners, type KindStatistics, type KindsControllerOptions } from "./kind-runners.ts";
 import { LinkedQueue } from "./linked-queue.ts";
 import {
@@ -152,7 +152,7 @@ export class KindsController implements AsyncDisposable {
 
   /** Takes the next step of the releases, as far as the watches and the blockers allow. */
   #rollOut(admissions: readonly Admission[], hasFailed: boolean): Promise<ReadonlyMap<string, StepResult>> {
-    const participants = new Map<string, Participant>();
+    const participants = new Map<string, ParticipatingKind>();
     let unread = hasFailed ? reconciling("Waiting", "reading the definitions of the linked kinds") : undefined;
     for (const admission of admissions) {
       const { accepted: definition, blocker, runner, isJudged } = admission;
@@ -187,7 +187,7 @@ export class KindsController implements AsyncDisposable {
     // Instances may have moved since the admission.
     const { needs } = (await findDroppedRights(accepted, published, this.#cluster, async () => kind)) ?? {};
     const isRead = needs !== undefined && kind?.isComplete === true && kind.failure === undefined;
-    const outcome = blocker ?? withNeeds((isRead ? step?.outcome : undefined) ?? describeWatches(kind), needs);
+    const outcome = blocker ?? withNeededRights((isRead ? step?.outcome : undefined) ?? describeWatches(kind), needs);
     const status = {
       ...statusOf(accepted),
       ...(isRead && kind.instances.revisions.counts(latest)),
@@ -195,7 +195,7 @@ export class KindsController implements AsyncDisposable {
     };
     const report = {
       outcome: withDeletion(outcome, deletion),
-      status: withNested(status, stored, this.#definitions(), needs),
+      status: withNestedKinds(status, stored, this.#definitions(), needs),
     };
     const waits = this.#isJustReported(name) && changesOnlyCounts(stored, report);
     if (waits) this.#countLater(name);
@@ -304,7 +304,7 @@ export class KindsController implements AsyncDisposable {
   }
 }
 
-function refusalOf({ blocker, runner, isEarly }: Admission): Participant["refusal"] {
+function refusalOf({ blocker, runner, isEarly }: Admission): ParticipatingKind["refusal"] {
   if (runner?.controller.kind.failure !== undefined) return "other";
   if (blocker !== undefined) return blocker.removesUsedField ? "field" : "other";
   return isEarly ? "early" : undefined;

@@ -1,14 +1,14 @@
 import { type CachedClient, hasReason } from "@slipway/controller";
 import type { KubernetesObject } from "@slipway/objects";
 import {
-  type Declared,
+  type Declaration,
   declaredAnnotation,
   declaredBy,
   declaredOf,
   formatDeclared,
 } from "../../definition/declared.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
-import { droppedRights, unionOf } from "../../definition/rights.ts";
+import { droppedRights, unionOfRights } from "../../definition/rights.ts";
 import { nameOf } from "../../release/stored/links.ts";
 import { storedRevisions } from "../revisions.ts";
 
@@ -30,8 +30,8 @@ export async function noteDeclared(definition: KindDefinition, own: string, clus
     const rights =
       before && droppedRights(now.rights, before.rights).length === 0
         ? before.rights
-        : unionOf(before?.rights ?? now.rights, now.rights);
-    const declared: Declared = name === own ? { ...now, rights } : { rights };
+        : unionOfRights(before?.rights ?? now.rights, now.rights);
+    const declared: Declaration = name === own ? { ...now, rights } : { rights };
     if (formatDeclared(declared) === text) continue;
     const value = { ...annotations, [declaredAnnotation]: formatDeclared(declared) };
     await cluster

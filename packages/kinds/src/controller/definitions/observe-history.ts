@@ -1,7 +1,7 @@
 /** The entries that the controller adds to a kind's history. People's commands add their own. */
 import type { JsonObject } from "@slipway/objects";
 import { type DefinitionStatus, isLatestWithdrawn, statusOf } from "../../definition/definition-status.ts";
-import { entriesOf, formatHistory, type HistoryEntry, newEntry } from "../../definition/history.ts";
+import { entriesOf, formatHistory, type HistoryEntry, newHistoryEntry } from "../../definition/history.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { countInstances } from "../../definition/names.ts";
 import { rolloutRecordOf } from "../../definition/rollout-record.ts";
@@ -11,7 +11,7 @@ export function historyAfter(stored: KindDefinition, next: DefinitionStatus, now
   const [before, entries] = [statusOf(stored), [...entriesOf(stored)]];
   const { revision = "", rollout, instances = 0, updatedInstances = 0 } = next;
   const add = (event: HistoryEntry["event"], message?: string): void =>
-    void entries.push(newEntry(event, [revision], { time: now.toISOString() }, message));
+    void entries.push(newHistoryEntry(event, [revision], { time: now.toISOString() }, message));
   const lastOf = (...events: readonly HistoryEntry["event"][]): HistoryEntry | undefined =>
     entries.findLast(({ event }) => events.includes(event));
 

@@ -2,7 +2,7 @@
 import { type CachedClient, hasReason } from "@slipway/controller";
 import type { KubernetesObject } from "@slipway/objects";
 import { statusOf, withdrawnAnnotation, withdrawnOf } from "../../definition/definition-status.ts";
-import { entriesOf, formatHistory, newEntry } from "../../definition/history.ts";
+import { entriesOf, formatHistory, newHistoryEntry } from "../../definition/history.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import {
   formatRolloutRecord,
@@ -40,7 +40,7 @@ export async function recoverDefinition(found: KindDefinition, cluster: CachedCl
   const origin = { time: cluster.host.now().toISOString() };
   const stops =
     stopped && stopped !== record.rollout?.stopped
-      ? [newEntry("stopped", [published.name], origin, stopped.message)]
+      ? [newHistoryEntry("stopped", [published.name], origin, stopped.message)]
       : [];
   const history = formatHistory(saved, [...entriesOf(saved), ...since, ...stops]);
   return { ...definition, status: { ...status, history, observedGeneration } };

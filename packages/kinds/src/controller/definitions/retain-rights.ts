@@ -42,7 +42,7 @@ export class RetainedRights {
   }
 
   /** Has Kubernetes collect the copy, by giving it to the definition that has just been let go. */
-  async release(definition: KindDefinition): Promise<void> {
+  async discard(definition: KindDefinition): Promise<void> {
     const { client, signal } = this.#cluster;
     const {
       apiVersion,

@@ -8,13 +8,13 @@ import { refOf } from "@slipway/objects/cluster";
 import { definitionOfRight } from "../../author/rbac.ts";
 import { kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
 import { controllerManager } from "../../definition/names.ts";
-import { accounts, finalizersOf, hasRightsFinalizer } from "../../definition/rights-finalizer.ts";
+import { finalizersOfRight, hasRightsFinalizer, serviceAccountKind } from "../../definition/rights-finalizer.ts";
 
 /** How long a deleted right waits for the deletion of its definition, which a tool may send later. After that, it is revoked. */
 const graceMs = 10_000;
 
 const rightKinds: readonly GroupVersionKind[] = [
-  accounts,
+  serviceAccountKind,
   ...["ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding"].map((kind) => ({
     group: "rbac.authorization.k8s.io",
     version: "v1",
@@ -41,7 +41,7 @@ export class RightsKeeper implements AsyncDisposable {
       host: { ...host, logError: (subject, error) => hasReason(error, "Forbidden") || report(subject, error) },
       signal,
       fieldManager: controllerManager,
-      selectionOf: (kind) => (kind === accounts ? { namespace: kindsNamespace } : undefined),
+      selectionOf: (kind) => (kind === serviceAccountKind ? { namespace: kindsNamespace } : undefined),
       transform: withoutContent,
     });
     this.#queue = new WorkQueue({
@@ -103,7 +103,9 @@ export class RightsKeeper implements AsyncDisposable {
   async #keep(right: KubernetesObject, keeps: boolean): Promise<void> {
     if (hasRightsFinalizer(right) === keeps) return;
     try {
-      await this.#rights.patch(right, [{ op: "add", path: "/metadata/finalizers", value: finalizersOf(right, keeps) }]);
+      await this.#rights.patch(right, [
+        { op: "add", path: "/metadata/finalizers", value: finalizersOfRight(right, keeps) },
+      ]);
     } catch (error) {
       // For an outdated resourceVersion, Kubernetes reports an escalation instead of a conflict. The watch brings the next try.
       if (!hasReason(error, "Forbidden") || (await this.#isCurrent(right))) throw error;

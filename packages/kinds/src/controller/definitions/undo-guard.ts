@@ -6,7 +6,7 @@ import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { formatKey } from "../../definition/names.ts";
 import type { InstanceController } from "../../instances/instance-controller.ts";
 import { declineUndo, dueReturnOf } from "../../instances/plan/decline-undo.ts";
-import { briefFaultMs, unwatched } from "../../instances/timing.ts";
+import { briefFaultMs, unwatchedFinding } from "../../instances/timing.ts";
 import type { FindNested } from "../../preview/instances/preview.ts";
 import { previewReturn } from "../../preview/instances/preview-return.ts";
 import { recordedChildren } from "../../record/children.ts";
@@ -30,7 +30,7 @@ type Verdict = Finding | "returns" | "unknown";
 const gatherMs = 3_000;
 /** How long the members of a tree share one verdict, in milliseconds. */
 const sharedMs = 3_000;
-const notYet: Finding = { ...unwatched, recheckMs: 500 };
+const notYet: Finding = { ...unwatchedFinding, recheckMs: 500 };
 
 export class UndoGuard {
   readonly #definitions: () => readonly KindDefinition[];
@@ -79,7 +79,7 @@ export class UndoGuard {
     const finding = verdict === "unknown" ? earlier : verdict;
     if (finding === undefined) return isRecent ? notYet : undefined;
     // The server takes up a restored schema or right only after a moment.
-    return { ...finding, recheckMs: isRecent ? sharedMs : unwatched.recheckMs };
+    return { ...finding, recheckMs: isRecent ? sharedMs : unwatchedFinding.recheckMs };
   }
 
   /** Whether the caches of a kind have yet to catch up with its definition. */

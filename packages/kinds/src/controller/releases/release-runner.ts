@@ -19,7 +19,7 @@ import type { KindRollouts } from "./kind-rollouts.ts";
 import type { NamespaceCache } from "./namespace-cache.ts";
 
 /** A kind that has a revision, and whose instances have been read. */
-export interface Participant extends Pick<KindFacts, "definition" | "refusal"> {
+export interface ParticipatingKind extends Pick<KindFacts, "definition" | "refusal"> {
   readonly revisions: KindRevisions;
   readonly rollouts: KindRollouts;
 }
@@ -33,7 +33,7 @@ export interface StepResult {
 /** What one step works with. */
 interface StepContext {
   /** By the name of the definition. Each kind comes after those that it nests. */
-  readonly participants: ReadonlyMap<string, Participant>;
+  readonly participants: ReadonlyMap<string, ParticipatingKind>;
   /** All of the cluster. */
   readonly definitions: readonly KindDefinition[];
   /** Says so if a linked kind is not among them yet. */
@@ -181,8 +181,8 @@ function hasSeen(member: Member, context: StepContext): boolean {
   );
 }
 
-function participantOf({ name }: Kind, { participants }: StepContext): Participant {
-  return participants.get(name) as Participant; // the kinds are made from them
+function participantOf({ name }: Kind, { participants }: StepContext): ParticipatingKind {
+  return participants.get(name) as ParticipatingKind; // the kinds are made from them
 }
 
 /** A nested kind is linked, so its caches are at hand. */

@@ -5,9 +5,13 @@ import type { Revision } from "../../definition/revision.ts";
 import type { RunningKind } from "../../instances/cache/running-kind.ts";
 import type { InstanceController } from "../../instances/instance-controller.ts";
 import { prepareIfValid } from "../../instances/targets.ts";
-import { judgeWish, take, wasApplied } from "../../instances/unique/request-values.ts";
-import { findUnmarked, markedIn, renderWith } from "../../instances/unique/upcoming-values.ts";
-import { idOf, instanceNameOf } from "../../record/grant.ts";
+import { judgeWish, takeValue, wasApplied } from "../../instances/unique/request-values.ts";
+import {
+  childrenWithUniqueValues,
+  findUnmarkedValues,
+  renderWithRevision,
+} from "../../instances/unique/upcoming-values.ts";
+import { instanceLabelOf, instanceNameOf } from "../../record/grant.ts";
 import { showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
 import type { KindRevisions } from "../../release/stored/revisions.ts";
 
@@ -42,20 +46,20 @@ async function reserveValues(
   kind: RunningKind,
   reader: Reader,
 ): Promise<void> {
-  const marked = markedIn(await renderWith(next, instance, kind, reader));
-  const granted = kind.options.grants?.valuesOf(idOf(instanceNameOf(instance, kind.name))) ?? [];
+  const marked = childrenWithUniqueValues(await renderWithRevision(next, instance, kind, reader));
+  const granted = kind.options.grants?.valuesOf(instanceLabelOf(instanceNameOf(instance, kind.name))) ?? [];
   const hasAll = marked.flatMap(({ body }) => uniqueValuesOf(body)).every((value) => granted.includes(value));
-  const present = hasAll ? undefined : await renderWith(running, instance, kind, reader);
+  const present = hasAll ? undefined : await renderWithRevision(running, instance, kind, reader);
   if (present === undefined) return;
   const { targets } = prepareIfValid(present);
-  const upcoming = findUnmarked(targets, marked);
+  const upcoming = findUnmarkedValues(targets, marked);
   for (const { key, ref: child, body } of targets) {
     const live = present.cached.find((each) => keyOf(each) === key);
     if (live === undefined || !wasApplied(live, instance)) continue;
     for (const value of upcoming.get(key) ?? []) {
       if (showsValue(body, value) && !showsValue(live, value)) continue; // an edit that is not applied
       const wish = { instance: instanceNameOf(instance, kind.name), value, child, live, predatesMark: true };
-      await take(await judgeWish({ ...wish, isReserved: true }, instance, kind), kind);
+      await takeValue(await judgeWish({ ...wish, isReserved: true }, instance, kind), kind);
     }
   }
 }

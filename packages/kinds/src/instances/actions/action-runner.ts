@@ -23,13 +23,13 @@ import { renamedAttempt, runOf, verifyingAttempt } from "../../record/hook-run.t
 import { faultOf, isRetriedSilently, unlessRefused } from "../cluster/faults.ts";
 import { confirmInstance } from "../cluster/instance-writer.ts";
 import type { PassContext } from "../context.ts";
-import { isAwaited, type RunnableHook } from "../hooks/hook-ids.ts";
+import { hasResult, type RunnableHook } from "../hooks/hook-ids.ts";
 import { HookObjects } from "../hooks/hook-objects.ts";
 import { isProvisional } from "../render/extent.ts";
 import { describeError } from "../status/refusals.ts";
 import { briefFaultMs, diagnosisMs, stoppingMs, type Wait } from "../timing.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
-import { advanceNested } from "./nested-action.ts";
+import { advanceNestedAction } from "./nested-action.ts";
 import { limitVerification, type StepWait } from "./verification-limits.ts";
 
 /** A run that has ended in this pass. */
@@ -135,7 +135,7 @@ export class ActionRunner {
     try {
       if (!step.isNested) return await this.#advanceObject(run, step.target);
       if (!run.isStarted) await confirmInstance(this.#context.writer, this.#context.kind);
-      const wait = await advanceNested(run, step.target.ref, this.#context);
+      const wait = await advanceNestedAction(run, step.target.ref, this.#context);
       await this.#noteStart(run, wait);
       return wait;
     } catch (error) {
@@ -170,7 +170,7 @@ export class ActionRunner {
       if (!old && !this.#isStepNew && parent.object.metadata.deletionTimestamp !== undefined)
         return fails("is not created, because it may have run before the instance was deleted");
       if (this.objects.isForeign(hook.target, false)) return fails("already exists, and is not this instance's");
-      if (old && isAwaited(rendered) && !run.isRenamed && (await this.objects.isLasting(old))) {
+      if (old && hasResult(rendered) && !run.isRenamed && (await this.objects.isLasting(old))) {
         if (this.#context.rendered.ruleOf?.(old))
           return fails(
             "is kept from an earlier run, and readyWhen cannot judge a successor with another name. The kind has to use its setting readiness",

@@ -2,7 +2,7 @@ import type { Target } from "@slipway/deploy";
 import { byCodeUnit } from "@slipway/objects";
 import { hookWeightOf } from "@slipway/objects/facts";
 import type { PassContext } from "../context.ts";
-import { isAwaited } from "../hooks/hook-ids.ts";
+import { hasResult } from "../hooks/hook-ids.ts";
 import { isMarkOf } from "../render/action-marks.ts";
 import { preparePass } from "../targets.ts";
 
@@ -26,7 +26,7 @@ export function stepsOfAction(action: string, context: PassContext): readonly Ac
     .sort(
       ({ target: a }, { target: b }) =>
         hookWeightOf(a.body) - hookWeightOf(b.body) ||
-        Number(isAwaited(a)) - Number(isAwaited(b)) ||
+        Number(hasResult(a)) - Number(hasResult(b)) ||
         byCodeUnit(a.ref.name, b.ref.name),
     );
 }

@@ -8,7 +8,7 @@ import type { PassContext } from "../context.ts";
 import type { Wait } from "../timing.ts";
 
 /** Passes a request on, under an id that is the same in each attempt. Returns `undefined` once it has succeeded. */
-export async function advanceNested(
+export async function advanceNestedAction(
   run: RecordedRun,
   ref: ObjectRef,
   { parent, client, signal }: PassContext,

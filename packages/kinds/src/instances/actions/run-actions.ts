@@ -10,33 +10,33 @@ import {
   reportedRecordOf,
 } from "../../record/action-record.ts";
 import type { Findings } from "../../record/findings.ts";
-import type { Judged } from "../apply/await-children.ts";
-import type { Written } from "../apply/write-children.ts";
+import type { JudgedChildren } from "../apply/await-children.ts";
+import type { WrittenChildren } from "../apply/write-children.ts";
 import { declareHooks } from "../hooks/declare-hooks.ts";
 import { childrenNamedBy } from "../hooks/hook-needs.ts";
 import { actionsIn } from "../render/action-marks.ts";
-import { listsAll } from "../render/extent.ts";
+import { listsAllChildren } from "../render/extent.ts";
 import type { ActionReport } from "../status/action-status.ts";
-import { unwatched, type Wait } from "../timing.ts";
+import { unwatchedFinding, type Wait } from "../timing.ts";
 import { ActionRunner } from "./action-runner.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
 import { awaitsParentHook, parentHookWait } from "./parent-hook.ts";
-import { Verifications, withForms } from "./run-verifications.ts";
+import { renderedVerifications, VerificationRunner } from "./run-verifications.ts";
 import { tidyActions } from "./tidy-actions.ts";
 
 /** Whether it is the turn of an action, which may only pass its request on to nested instances. */
-export type MayBegin = (isNested: boolean) => Promise<boolean>;
+export type MayBeginAction = (isNested: boolean) => Promise<boolean>;
 
 export async function runActions(
-  judged: Judged,
-  mayBegin: MayBegin,
+  judged: JudgedChildren,
+  mayBegin: MayBeginAction,
   isHookBusy: boolean,
 ): Promise<{ readonly findings: Findings; readonly report: ActionReport }> {
   const { rendered, cached, secrets, writer, host, verifying } = judged.context;
-  const offered = listsAll(rendered) ? actionsIn(rendered.actionMarks) : undefined;
+  const offered = listsAllChildren(rendered) ? actionsIn(rendered.actionMarks) : undefined;
   const hooks = offered && declareHooks(judged.plan.hooks, judged.context);
   if (actionRecordOf(writer.instance)?.serial === 0 && !cached.some(isOfAction) && !verifying?.request)
-    return { findings: [], report: { offered, hooks, verifications: withForms(judged.context) } };
+    return { findings: [], report: { offered, hooks, verifications: renderedVerifications(judged.context) } };
   const runner = new ActionRunner(judged.context);
   const { sent, serial } = reportedRecordOf(writer.instance);
   const taken = actionRequestsOf(writer.instance).filter((each) => sent.includes(idOfRequest(each)));
@@ -44,7 +44,7 @@ export async function runActions(
     ...Object.fromEntries(taken.map(({ annotation }) => [annotation, undefined])),
     [actionRecordAnnotation]: formatActions(runner.record, writer.instance),
   });
-  const verifications = new Verifications(runner, judged.context);
+  const verifications = new VerificationRunner(runner, judged.context);
   let wait =
     (await verifications.advance()) ??
     (awaitsParentHook(writer.instance, host.now()) ? parentHookWait : await beginNext(runner, judged, mayBegin));
@@ -60,11 +60,18 @@ export async function runActions(
   };
   // Requests and Jobs are tidied once the status has the record, and writing the status causes no pass.
   if (wait === undefined && serial === runner.record.serial) return { findings, report };
-  return { findings: [...findings, { ...unwatched, recheckMs: wait?.recheckMs ?? unwatched.recheckMs }], report };
+  return {
+    findings: [...findings, { ...unwatchedFinding, recheckMs: wait?.recheckMs ?? unwatchedFinding.recheckMs }],
+    report,
+  };
 }
 
 /** One run begins in a pass at most. Its record causes the next pass. */
-async function beginNext(runner: ActionRunner, judged: Judged, mayBegin: MayBegin): Promise<Wait | undefined> {
+async function beginNext(
+  runner: ActionRunner,
+  judged: JudgedChildren,
+  mayBegin: MayBeginAction,
+): Promise<Wait | undefined> {
   const { rendered, cause, revision, writer } = judged.context;
   const run = runner.record.runs.find((each) => !hasEnded(each));
   if (run === undefined || !cause.isWholeRender) return undefined;
@@ -84,7 +91,7 @@ async function beginNext(runner: ActionRunner, judged: Judged, mayBegin: MayBegi
 }
 
 /** A failed change may have left out children that the action uses. */
-function hasNeeds({ target, isNested }: ActionStep, { plan, live, readiness }: Written): boolean {
+function hasNeeds({ target, isNested }: ActionStep, { plan, live, readiness }: WrittenChildren): boolean {
   const own = live.get(target.key);
   if (isNested) return own !== undefined && isInstance(own);
   return (

@@ -16,7 +16,7 @@ import {
 import { type PassContext, renderContext } from "../context.ts";
 import { formsOfVerifications } from "../hooks/declare-hooks.ts";
 import { childrenNamedBy } from "../hooks/hook-needs.ts";
-import { listsAll } from "../render/extent.ts";
+import { listsAllChildren } from "../render/extent.ts";
 import { prepareIfValid } from "../targets.ts";
 import { diagnosisMs, type Wait } from "../timing.ts";
 import type { ActionRunner } from "./action-runner.ts";
@@ -25,7 +25,7 @@ import { type ActionStep, stepsOfAction } from "./action-steps.ts";
 /** How many verifications keep their results although the instance's revision does not have them. */
 const maxUnoffered = 20;
 
-export class Verifications {
+export class VerificationRunner {
   readonly #runner: ActionRunner;
   readonly #context: PassContext;
   readonly #request: VerificationRequest | undefined;
@@ -40,7 +40,7 @@ export class Verifications {
   get all(): readonly Verification[] {
     const { host, verifying } = this.#context;
     const [request, nowMs] = [this.#request, host.now().getTime()];
-    const all = new Map(withForms(this.#context).map((each) => [each.name, each]));
+    const all = new Map(renderedVerifications(this.#context).map((each) => [each.name, each]));
     for (const { run, failure, repeatInMs } of this.#runner.ended.filter(({ run }) => isVerification(run.action))) {
       const { action: name } = run;
       const stored = all.get(name) ?? { name };
@@ -120,9 +120,9 @@ export class Verifications {
 }
 
 /** The stored verifications, with the forms that the render has. */
-export function withForms({ rendered, parent, revision }: PassContext): readonly Verification[] {
+export function renderedVerifications({ rendered, parent, revision }: PassContext): readonly Verification[] {
   const stored = verificationsOf(parent.object);
-  if (!listsAll(rendered)) return stored;
+  if (!listsAllChildren(rendered)) return stored;
   const forms = new Map(formsOfVerifications(rendered.actionMarks));
   // A fault elsewhere in the tree can make a verification vanish. Only an edit, or a revision that was known to lack it, removes one that has passed.
   const last = objectAt(parent.object, "status", "reconciled");

@@ -16,9 +16,9 @@ import { unlessRefused } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import { isRequiredByPods } from "../hooks/hook-needs.ts";
 import type { HookObjects } from "../hooks/hook-objects.ts";
-import { pausePatch, resumePatch } from "../hooks/time-to-live.ts";
+import { pauseTimeToLivePatch, resumeTimeToLivePatch } from "../hooks/time-to-live.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
-import { listsAll } from "../render/extent.ts";
+import { listsAllChildren } from "../render/extent.ts";
 
 /** Applies delete policies and times to live once the status has the result, and keeps a restored Job from running again. */
 export async function tidyActions(
@@ -27,7 +27,7 @@ export async function tidyActions(
   plan: PassPlan,
 ): Promise<void> {
   const isDropped = (key: ObjectKey): boolean =>
-    listsAll(rendered) && ![...plan.hooks, ...plan.targets].some((each) => each.key === key);
+    listsAllChildren(rendered) && ![...plan.hooks, ...plan.targets].some((each) => each.key === key);
   const { runs } = reportedRecordOf(instance);
   // An action stalls nothing, even if admission protects its object.
   const remove = (live: KubernetesObject): Promise<unknown> => objects.delete(live).catch(unlessRefused);
@@ -42,7 +42,7 @@ export async function tidyActions(
     } else if (id === undefined) {
       if (runsToEnd(ref) && !isCompleteJob(live)) await remove(live);
     } else if (run === undefined || !hasEnded(run)) {
-      if (run !== undefined) await objects.patch(live, pausePatch(live));
+      if (run !== undefined) await objects.patch(live, pauseTimeToLivePatch(live));
     } else if (deletePoliciesOf(live).includes(hasSucceeded ? "hook-succeeded" : "hook-failed")) {
       if (!isRequiredByPods(key, cached)) await remove(live);
     } else if (isJob(ref)) {
@@ -50,7 +50,7 @@ export async function tidyActions(
       if (memberAt(live, "spec", "suspend") !== true)
         await objects.patch(live, [...metadataPatch(live, {}), { op: "add", path: "/spec/suspend", value: true }]);
       const job = objects.at(key);
-      if (job && hasSucceeded) await objects.patch(job, resumePatch(job));
+      if (job && hasSucceeded) await objects.patch(job, resumeTimeToLivePatch(job));
     }
   }
 }

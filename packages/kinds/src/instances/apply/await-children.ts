@@ -6,17 +6,17 @@ import { isCustom, isJob, managedFieldsOf } from "@slipway/objects/facts";
 import { simulatedAnnotation } from "../../definition/names.ts";
 import type { ChildRecords } from "../../record/children.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
-import { listsAll } from "../render/extent.ts";
-import { diagnosisMs, unwatched, type Wait } from "../timing.ts";
-import type { Written } from "./write-children.ts";
+import { listsAllChildren } from "../render/extent.ts";
+import { diagnosisMs, unwatchedFinding, type Wait } from "../timing.ts";
+import type { WrittenChildren } from "./write-children.ts";
 
 /** The children of a pass once each is judged. */
-export interface Judged extends Written {
+export interface JudgedChildren extends WrittenChildren {
   /** The child that keeps the instance from being ready. */
   readonly waitingFor: Wait | undefined;
 }
 
-export async function awaitChildren(written: Written): Promise<Judged> {
+export async function awaitChildren(written: WrittenChildren): Promise<JudgedChildren> {
   const { plan, predecessors, readiness, leaving, awaitsHook } = written;
   const [running] = [...predecessors.values()].flat();
   const wait = await readiness.findWait(plan.targets, leaving);
@@ -25,21 +25,23 @@ export async function awaitChildren(written: Written): Promise<Judged> {
   return { ...written, waitingFor: wait?.hasFailed ? wait : (running ?? wait) };
 }
 
-export function findUnready({ plan, readiness, waitingFor }: Judged): Findings {
-  if (waitingFor === undefined) return plan.changes.some(isLeftToForeignAutoscaler) ? [unwatched] : [];
+export function findUnready({ plan, readiness, waitingFor }: JudgedChildren): Findings {
+  if (waitingFor === undefined) return plan.changes.some(isLeftToForeignAutoscaler) ? [unwatchedFinding] : [];
   const { message, hasFailed, live, recheckMs } = waitingFor;
   const child = live && refOf(live);
   const findings: Finding[] = [{ reason: hasFailed ? "ChildFailed" : "ChildNotReady", child, message, recheckMs }];
   if (hasFailed && child && isJob(child)) findings.push({ reason: "JobFailed", child });
   // A verdict also expires while another finding leads.
-  return readiness.recheckMs === undefined ? findings : [...findings, { ...unwatched, recheckMs: readiness.recheckMs }];
+  return readiness.recheckMs === undefined
+    ? findings
+    : [...findings, { ...unwatchedFinding, recheckMs: readiness.recheckMs }];
 }
 
 /**
  * Names the trouble of other pods than those of the awaited child, also where an operator calls its object ready. Pods are not
  * watched, so they are read only after a wait, for a failing condition, and until a known trouble is over.
  */
-export async function findOtherPodTrouble(judged: Judged, children: ChildRecords): Promise<Findings> {
+export async function findOtherPodTrouble(judged: JudgedChildren, children: ChildRecords): Promise<Findings> {
   const { plan, live, waitingFor, readiness, context } = judged;
   const { parent, reader, signal, waitedMs = 0 } = context;
   const known = storedFindingsOf(parent.object).flatMap(({ reason, child }) =>
@@ -52,7 +54,7 @@ export async function findOtherPodTrouble(judged: Judged, children: ChildRecords
     if (child === undefined || child.metadata.uid === waitingFor?.live?.metadata.uid) continue;
     if (!isCustom(child) && (readiness.isReady(key) || !readiness.has(key))) continue;
     const message = await findPodTrouble(child, reader, { signal });
-    if (message !== undefined) findings.push({ reason: "PodTrouble", child: ref, message }, unwatched);
+    if (message !== undefined) findings.push({ reason: "PodTrouble", child: ref, message }, unwatchedFinding);
   }
   return findings;
 }
@@ -63,10 +65,10 @@ function isLeftToForeignAutoscaler(change: Change): boolean {
 }
 
 /** Finds the children whose status is not real, and one that needs a stand-in because no operator runs for it. */
-export function findStandIns({ waitingFor, context }: Judged): Findings {
+export function findStandIns({ waitingFor, context }: JudgedChildren): Findings {
   const { rendered, cached, kind, waitedMs = 0 } = context;
   const awaited = waitingFor?.live ? [waitingFor.live] : rendered.needs === undefined ? [] : cached;
-  const shown = waitingFor === undefined && listsAll(rendered) ? cached : awaited;
+  const shown = waitingFor === undefined && listsAllChildren(rendered) ? cached : awaited;
   const findings = shown.filter(hasStandIn).map((each): Finding => ({ reason: "Simulated", child: refOf(each) }));
   const silent = kind.options.lacksOperators && waitedMs >= diagnosisMs && awaited.find(isSilent);
   return silent ? [...findings, { reason: "NoOperator", child: refOf(silent) }] : findings;

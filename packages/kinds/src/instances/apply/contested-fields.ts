@@ -6,7 +6,7 @@ const windowMs = 60_000;
 const maxReverts = 5;
 
 /** Notices a fight with another controller over a field of one instance, so that ours can back off. */
-export class Contest {
+export class ContestedFields {
   #reverts: readonly { readonly place: string; readonly atMs: number }[] = [];
   #verdict: { readonly finding: Finding; readonly untilMs: number } | undefined;
 

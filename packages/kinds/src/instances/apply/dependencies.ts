@@ -5,7 +5,7 @@ import type { ApplyOrder } from "@slipway/deploy/engine";
 import type { ObjectKey } from "@slipway/objects";
 import { isJob } from "@slipway/objects/facts";
 import { causeOfChild } from "../cause/child-cause.ts";
-import type { Direction, Down } from "../cause/pass-cause.ts";
+import type { Direction, DownReason } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import type { ChildReadiness } from "./child-readiness.ts";
@@ -17,7 +17,7 @@ import { wasDeleted } from "./may-write.ts";
  * - `fix`: a revision follows one that has broken the instance.
  * - `repair`: the child was deleted, or the instance was down for a reason of its own before this change.
  */
-export type Purpose = "change" | "undo" | "fix" | "repair";
+export type WritePurpose = "change" | "undo" | "fix" | "repair";
 
 type ChildState = Readiness["state"] | "new" | "deleted";
 
@@ -27,7 +27,7 @@ export interface UnreadyDependency {
 }
 
 /** Nothing is created before what it needs. A fix still waits for its Jobs, since new code must not run before its migration. */
-export function waitsFor({ isDirect, isJob }: UnreadyDependency, purpose: Purpose, exists: boolean): boolean {
+export function waitsFor({ isDirect, isJob }: UnreadyDependency, purpose: WritePurpose, exists: boolean): boolean {
   if (purpose === "change") return true;
   return isDirect && (!exists || purpose === "repair" || (purpose === "fix" && isJob));
 }
@@ -65,7 +65,7 @@ export function waitsForDependency(change: Change, { plan, readiness, context }:
 }
 
 /** A rollback leads to code that works, from code that works, so it keeps the order like any change. */
-export function purposeOf(direction: Direction, wasDown: Down, child: ChildState): Purpose {
+export function purposeOf(direction: Direction, wasDown: DownReason, child: ChildState): WritePurpose {
   if (direction === "undo") return "undo";
   if (wasDown === "broken") return "fix";
   if (child === "new") return "change";

@@ -15,10 +15,10 @@ import {
 } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import type { Drift } from "../plan/examine-child.ts";
-import type { Written } from "./write-children.ts";
+import type { WrittenChildren } from "./write-children.ts";
 
 /** One message for each child and manager. A changed field is written as `slipway/give-up` takes it. */
-export function describeReverts(drift: readonly Drift[], written: Written): readonly string[] {
+export function describeReverts(drift: readonly Drift[], written: WrittenChildren): readonly string[] {
   const { plan, live } = written;
   const changed = [...groupBy(drift, ({ ref, holder }) => `${formatReference(ref)} ${holder}`).values()].map((some) => {
     const [{ ref, holder }] = some;
@@ -33,7 +33,7 @@ export function describeReverts(drift: readonly Drift[], written: Written): read
  * A removal causes no conflict, and the server does not record who has made it. If a write leads to the recorded fingerprint,
  * the render is as it was, so the fields that the write has regained were taken away.
  */
-function describeRemovals(change: Change, drift: readonly Drift[], written: Written): readonly string[] {
+function describeRemovals(change: Change, drift: readonly Drift[], written: WrittenChildren): readonly string[] {
   const { plan, live, entries, context } = written;
   const { key, ref } = change.target;
   const [before, after, fingerprint] = [plan.live.get(key), live.get(key), entries.get(key)?.fingerprint];

@@ -2,11 +2,11 @@ import { describeUngrown, growClaims, isResized, notesOn } from "@slipway/deploy
 import type { Finding, Findings } from "../../record/findings.ts";
 import { listingWith } from "../cluster/faults.ts";
 import { claimRightsAdvice } from "../plan/examine-child.ts";
-import { unwatched } from "../timing.ts";
-import type { Written } from "./write-children.ts";
+import { unwatchedFinding } from "../timing.ts";
+import type { WrittenChildren } from "./write-children.ts";
 
 /** Grows the claims of the applied children, and finds what stays different from the render: sizes, and fields that others manage. */
-export async function growVolumes({ plan, live, entries, context }: Written): Promise<Findings> {
+export async function growVolumes({ plan, live, entries, context }: WrittenChildren): Promise<Findings> {
   const { client, reader, signal } = context;
   const findings: Finding[] = [];
   const access = { client: { ...client, list: listingWith(reader, client) }, signal, claimRightsAdvice };
@@ -15,7 +15,7 @@ export async function growVolumes({ plan, live, entries, context }: Written): Pr
     if (entry === undefined) continue;
     const grown = claims?.grows ? await growClaims(claims.wanted, access) : undefined;
     const { isPending, isForbidden } = grown ?? claims ?? {};
-    if (isPending || grown !== undefined) findings.push(unwatched);
+    if (isPending || grown !== undefined) findings.push(unwatchedFinding);
     if (isForbidden && claims && isResized(claims.wanted))
       findings.push({ reason: "GrowthForbidden", child, fault: "authorization" });
     const notes = notesOn({ sizeNotes: grown?.notes ?? sizeNotes, keptNotes, sharedFields: entry.sharedFields });

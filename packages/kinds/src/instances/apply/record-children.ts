@@ -4,11 +4,11 @@ import { type ChildRecords, toChild } from "../../record/children.ts";
 import { recordDeferred } from "../cause/child-cause.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { recordRuns } from "../workloads/job-runs.ts";
-import type { Judged } from "./await-children.ts";
-import type { Tended } from "./tend-workloads.ts";
+import type { JudgedChildren } from "./await-children.ts";
+import type { TendedWorkloads } from "./tend-workloads.ts";
 
 /** Returns the records of the wanted children in apply order. A child that was never created has none. */
-export function recordChildren(judged: Judged, { configs }: Tended): ChildRecords {
+export function recordChildren(judged: JudgedChildren, { configs }: TendedWorkloads): ChildRecords {
   const { plan, entries, deferred, readiness, context } = judged;
   const { targets, order, live } = plan;
   const awaited = new Set([...new Set(targets.map(({ key }) => order.awaits(key)))].flat());

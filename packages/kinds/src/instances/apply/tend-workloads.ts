@@ -8,16 +8,22 @@ import { findFailedPod, mayNeedHealing, unreadyMsOf } from "../workloads/failed-
 import { findOldTemplate } from "../workloads/old-template.ts";
 import { activePodsOf, startingMs } from "../workloads/pods.ts";
 import { findStalePods } from "../workloads/stale-pods.ts";
-import type { Written } from "./write-children.ts";
+import type { WrittenChildren } from "./write-children.ts";
 
-export interface Tended {
+export interface TendedWorkloads {
   readonly findings: Findings;
   /** What to record about the configuration that the pods of each applied workload run with. */
   readonly configs: ReadonlyMap<ObjectKey, Pick<ChildRecord, "startedConfig" | "followedConfig">>;
 }
 
 /** Finds the pods that are behind their workloads, and replaces one that keeps its StatefulSet from updating. */
-export async function tendWorkloads({ plan, live, entries, readiness, context }: Written): Promise<Tended> {
+export async function tendWorkloads({
+  plan,
+  live,
+  entries,
+  readiness,
+  context,
+}: WrittenChildren): Promise<TendedWorkloads> {
   const [findings, configs] = [[] as Finding[], new Map<ObjectKey, Partial<ChildRecord>>()];
   for (const target of plan.targets.filter(({ ref }) => rollsOut(ref))) {
     const workload = live.get(target.key);

@@ -30,10 +30,10 @@ import {
 import { isManagedBy } from "../../record/owners.ts";
 import type { PassContext } from "../context.ts";
 import { maxSharedFields } from "../plan/applied-values.ts";
-import type { Written } from "./write-children.ts";
+import type { WrittenChildren } from "./write-children.ts";
 
 /** Records such fields of the applied children. A child is searched when the instance first finds it, and for as long as it has any. */
-export async function noteUnmanagedFields(written: Written): Promise<Written> {
+export async function noteUnmanagedFields(written: WrittenChildren): Promise<WrittenChildren> {
   const { plan, context } = written;
   const entries = new Map(written.entries);
   for (const { key, ref, body } of plan.targets) {

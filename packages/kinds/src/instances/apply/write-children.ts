@@ -27,7 +27,7 @@ import { findPredecessors, type Predecessors } from "./predecessors.ts";
 type AwaitsHook = ((child: ObjectKey) => boolean) | undefined;
 
 /** What the writes of a pass have left. */
-export interface Written {
+export interface WrittenChildren {
   readonly context: PassContext;
   readonly plan: PassPlan;
   readonly awaitsHook: AwaitsHook;
@@ -45,7 +45,7 @@ export interface Written {
   readonly problems: readonly ChildProblem[];
 }
 
-interface Writing extends Written {
+interface Writing extends WrittenChildren {
   readonly live: Map<ObjectKey, KubernetesObject>;
   readonly entries: Map<ObjectKey, ChildEntry>;
   readonly deferred: Set<ObjectKey>;
@@ -58,7 +58,11 @@ interface Writing extends Written {
  *
  * @throws if a write has lost a race
  */
-export async function writeChildren(plan: PassPlan, awaitsHook: AwaitsHook, context: PassContext): Promise<Written> {
+export async function writeChildren(
+  plan: PassPlan,
+  awaitsHook: AwaitsHook,
+  context: PassContext,
+): Promise<WrittenChildren> {
   const predecessors = await findPredecessors(plan, context);
   const readiness = new ChildReadiness(context, readinessRulesOf(context.revision.code), plan.dropped);
   const [live, problems] = [new Map(plan.live), [...plan.problems]];

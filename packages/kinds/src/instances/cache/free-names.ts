@@ -3,7 +3,7 @@ import type { KubernetesObject, ObjectRef } from "@slipway/objects";
 import { summaryOf } from "./instance-cache.ts";
 import type { RunningKind } from "./running-kind.ts";
 
-export type WasFree = (ref: ObjectRef) => Promise<boolean>;
+export type WasNameFree = (ref: ObjectRef) => Promise<boolean>;
 
 /** A list costs as much as its namespace holds. It is made for at least so many instances, and this share of those there. */
 const minimum = { instances: 3, share: 0.05 } as const;
@@ -17,14 +17,14 @@ export class FreeNames {
    * By the cached state of an instance, so that an edit ends its part in a list: that must begin after the state was seen.
    * `undefined` once the state has had a pass.
    */
-  readonly #checks = new WeakMap<KubernetesObject, WasFree | undefined>();
+  readonly #checks = new WeakMap<KubernetesObject, WasNameFree | undefined>();
 
   constructor(kind: RunningKind) {
     this.#kind = kind;
   }
 
   /** The check that a new instance shares with others, if it does. A state gets it only once, so a retry reads each name. */
-  take({ metadata: { namespace = "", name = "" } }: KubernetesObject): WasFree | undefined {
+  take({ metadata: { namespace = "", name = "" } }: KubernetesObject): WasNameFree | undefined {
     const packed = this.#kind.instances.packedAt(namespace, name);
     if (namespace === "" || packed === undefined || !isNew(packed)) return undefined;
     if (!this.#checks.has(packed)) this.#share(namespace);
@@ -46,7 +46,7 @@ function isNew(packed: KubernetesObject): boolean {
   return summaryOf(packed).reason === "";
 }
 
-function checkByLists(namespace: string, maxItems: number, { children, options }: RunningKind): WasFree {
+function checkByLists(namespace: string, maxItems: number, { children, options }: RunningKind): WasNameFree {
   const { childClient, signal } = options;
   const lists = new Map<string, Promise<ReadonlySet<string | undefined> | undefined>>();
   const list = ({ group, version, kind }: ObjectRef): Promise<ReadonlySet<string | undefined> | undefined> =>

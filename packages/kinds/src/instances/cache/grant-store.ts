@@ -8,7 +8,7 @@ import {
   type Grantee,
   grantNameOf,
   type InstanceName,
-  idOf,
+  instanceLabelOf,
   isGrant,
   isSameInstance,
   justGranted,
@@ -34,7 +34,7 @@ export class GrantStore {
   /** By value, like the members below. */
   readonly #grants = new Map<string, Grant>();
   readonly #waiters = new Map<string, Map<string, InstanceName>>();
-  readonly #turns = new Map<string, Promise<unknown>>();
+  readonly #updates = new Map<string, Promise<unknown>>();
   /** A write has failed, and may have been stored all the same. */
   readonly #doubtful = new Set<string>();
   readonly #vacantSinceMs = new Map<string, number>();
@@ -63,7 +63,7 @@ export class GrantStore {
   /** Wakes the instance once the grantees change, or now if there are none. */
   wakeOnChange(value: string, instance: InstanceName): void {
     if (!this.#grants.has(value)) this.#listener.wake(instance);
-    else this.#waiters.set(value, (this.#waiters.get(value) ?? new Map()).set(idOf(instance), instance));
+    else this.#waiters.set(value, (this.#waiters.get(value) ?? new Map()).set(instanceLabelOf(instance), instance));
   }
 
   /** When a value's grant was first missed; `undefined` if this controller has released it. */
@@ -87,13 +87,13 @@ export class GrantStore {
       if (seen !== undefined) await this.#write(value, withSeen(this.get(value), seen));
       return this.get(value);
     };
-    const turn = (this.#turns.get(value) ?? Promise.resolve()).then(work, work);
-    this.#turns.set(value, turn);
-    return turn.finally(() => this.#turns.get(value) === turn && this.#turns.delete(value));
+    const queued = (this.#updates.get(value) ?? Promise.resolve()).then(work, work);
+    this.#updates.set(value, queued);
+    return queued.finally(() => this.#updates.get(value) === queued && this.#updates.delete(value));
   }
 
   /** Leaves a grantee only these children, or takes it out. Does nothing if the grant has changed since it was read. */
-  async release({ value }: Grant, grantee: Grantee, children: readonly ObjectRef[] = []): Promise<void> {
+  async revoke({ value }: Grant, grantee: Grantee, children: readonly ObjectRef[] = []): Promise<void> {
     const rest = children.length === 0 ? [] : [{ ...grantee, children }];
     await this.update(value, (grant) =>
       grant?.grantees.includes(grantee)
@@ -144,17 +144,18 @@ export class GrantStore {
     if (before?.metadata.resourceVersion === object?.metadata.resourceVersion) return;
     const after = object && parseGrant(object);
     const [former, present] = [before?.grantees ?? [], after?.grantees ?? []];
-    for (const id of former.map(idOf)) {
+    for (const id of former.map(instanceLabelOf)) {
       const values = this.#valuesById.get(id);
       if (values?.delete(value) && values.size === 0) this.#valuesById.delete(id);
     }
-    for (const id of present.map(idOf)) this.#valuesById.set(id, (this.#valuesById.get(id) ?? new Set()).add(value));
+    for (const id of present.map(instanceLabelOf))
+      this.#valuesById.set(id, (this.#valuesById.get(id) ?? new Set()).add(value));
     if (after === undefined) this.#grants.delete(value);
     else this.#grants.set(value, after);
     if (after !== undefined) this.#vacantSinceMs.delete(value);
     this.#listener.changed(value);
     // The pass of an only grantee has made the change itself.
-    const isKnown = this.#turns.has(value) && former.length <= 1 && present.length <= 1;
+    const isKnown = this.#updates.has(value) && former.length <= 1 && present.length <= 1;
     const woken = [...(isKnown ? [] : [...former, ...present]), ...(this.#waiters.get(value)?.values() ?? [])];
     this.#waiters.delete(value);
     for (const instance of woken) this.#listener.wake(instance);

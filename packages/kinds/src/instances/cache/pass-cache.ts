@@ -4,7 +4,7 @@ import { byCodeUnit, formatJson, type KubernetesObject } from "@slipway/objects"
 import { hashOf } from "../../definition/hash.ts";
 import { recordAnnotation } from "../../record/instance-record.ts";
 import type { VerificationRequest } from "../../record/verifications.ts";
-import { isCurrent, type ReadRecord } from "../../render/read-record.ts";
+import { areReadsCurrent, type ReadRecord } from "../../render/read-record.ts";
 import type { KnownState } from "../../render/read-sorts.ts";
 
 /** What a render depends on, apart from the reads that need no request. */
@@ -70,7 +70,7 @@ export class RenderCache<Render> {
   /** @param generated the instance's generated Secret, if it has one. A pass writes it in the version that the render has seen. */
   get(inputs: RenderInputs, generated: readonly KubernetesObject[], known: () => KnownState): Render | undefined {
     const kept = this.#kept;
-    return kept?.key === keyOf(inputs, generated) && isCurrent(kept.reads, known()) ? kept.render : undefined;
+    return kept?.key === keyOf(inputs, generated) && areReadsCurrent(kept.reads, known()) ? kept.render : undefined;
   }
 
   save(inputs: RenderInputs, generated: readonly KubernetesObject[], reads: ReadRecord, render: Render): void {

@@ -1,7 +1,7 @@
 import { formatJson, type KubernetesObject, parseJson } from "@slipway/objects";
 import { keyOfQuestion } from "../../guest/protocol.ts";
 import type { Read } from "../../render/read-record.ts";
-import type { Fetched } from "../../render/resolver.ts";
+import type { FetchedRead } from "../../render/resolver.ts";
 
 /** In characters of JSON. */
 const maxLength = { all: 16 * 2 ** 20, one: 2 * 2 ** 20 } as const;
@@ -12,7 +12,7 @@ export class RecentLists {
   readonly #texts = new Map<string, string>();
   #length = 0;
 
-  add(list: Fetched): void {
+  add(list: FetchedRead): void {
     if (list.bytes > maxLength.one) return;
     const key = keyOf(list);
     const text = this.#texts.get(key) ?? formatJson(list.objects);
@@ -25,7 +25,7 @@ export class RecentLists {
     }
   }
 
-  get(read: Read): Fetched | undefined {
+  get(read: Read): FetchedRead | undefined {
     const text = this.#texts.get(keyOf(read));
     return text === undefined ? undefined : { ...read, objects: parseJson(text) as KubernetesObject[] }; // as it was added
   }

@@ -12,7 +12,7 @@ export interface SeenDeletion {
 }
 
 /** A deleted instance whose children Kubernetes collects, with its objects at that moment. Both are packed. */
-export interface Collection extends Pick<SeenDeletion, "examined"> {
+export interface CollectedInstance extends Pick<SeenDeletion, "examined"> {
   readonly instance: KubernetesObject;
   readonly objects: readonly KubernetesObject[];
 }
@@ -20,7 +20,7 @@ export interface Collection extends Pick<SeenDeletion, "examined"> {
 /** Keeps what the watch shows about the deletions of one kind's instances, because it is gone before the next pass. */
 export class SeenDeletions {
   readonly #deletions = new Map<string, SeenDeletion & { readonly uid: string | undefined }>();
-  readonly #collections = new Map<string, readonly Collection[]>();
+  readonly #collections = new Map<string, readonly CollectedInstance[]>();
 
   note(key: string, packed: KubernetesObject, kind: RunningKind): void {
     const { namespace = "", name = "", uid } = packed.metadata;
@@ -53,7 +53,7 @@ export class SeenDeletions {
     return this.#collections.keys();
   }
 
-  takeCollections(key: string): readonly Collection[] {
+  takeCollections(key: string): readonly CollectedInstance[] {
     const collections = this.#collections.get(key) ?? [];
     this.#collections.delete(key);
     return collections;

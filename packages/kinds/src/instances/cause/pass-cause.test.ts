@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { emptyRecord } from "../../record/hook-record.ts";
+import { emptyHookRecord } from "../../record/hook-record.ts";
 import { formatHooks } from "../../record/stored-hooks.ts";
 import { causeOf, digestOfSettings, isAskedFor, isByCode, isByRevision, isByTenantAlone } from "./pass-cause.ts";
 
@@ -41,7 +41,7 @@ function causeWith(given: Given) {
     annotations: { "slipway/indirect-edit": it.indirect },
   };
   const before = { apiVersion: "a/v1", kind: "App", metadata, spec: { image: "a", replicas: 1 } };
-  const record = { ...emptyRecord, settings: digestOfSettings(before, it.from, definition) };
+  const record = { ...emptyHookRecord, settings: digestOfSettings(before, it.from, definition) };
   const observedGeneration = it.applied;
   const status = {
     revision: it.runs ?? it.from,

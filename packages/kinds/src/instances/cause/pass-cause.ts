@@ -33,7 +33,7 @@ export interface Cause {
    * - `already`: it was down for a reason of its own before this change.
    * - `settling`: it was still on its way to an earlier change.
    */
-  readonly wasDown: Down;
+  readonly wasDown: DownReason;
   /** Whether a revision of this kind, or of one above, takes a working instance forward. A way back and a fix do not. */
   readonly isNewCode: boolean;
   /** Whether the last pass has reported `Ready`. A revision that makes a child's condition fail breaks even a ready instance. */
@@ -52,7 +52,7 @@ export interface Cause {
  */
 export type Direction = "forward" | "undo" | "rollback";
 
-export type Down = "broken" | "already" | "settling" | false;
+export type DownReason = "broken" | "already" | "settling" | false;
 
 /** On a nested instance: the last generation that its parent has written without a tenant's edit. */
 const indirectAnnotation = "slipway/indirect-edit";
@@ -198,7 +198,7 @@ function pendingDirectionOf(
   return revision === history.stable && isTakenBack ? "undo" : "rollback";
 }
 
-function downOf(instance: KubernetesObject, revision: string, isAsked: boolean, history: RevisionHistory): Down {
+function downOf(instance: KubernetesObject, revision: string, isAsked: boolean, history: RevisionHistory): DownReason {
   const isNewRevision = textAt(instance, "status", "revision") !== revision;
   const state = isNewRevision ? undefined : revisionChangeOf(instance)?.state;
   if (isNewRevision ? isBroken(rolloutInstanceOf(instance), history) : state === "Recovering") return "broken";

@@ -35,8 +35,8 @@ export class InstanceWriter {
   /** Changes labels and annotations in one write. */
   async mark(labelChanges: Changes, changes: Changes): Promise<void> {
     const { labels, annotations } = this.#instance.metadata;
-    const members = { labels: changed(labels, labelChanges), annotations: changed(annotations, changes) };
-    this.#kind.instances.wrote(await this.#write(members));
+    const fields = { labels: changed(labels, labelChanges), annotations: changed(annotations, changes) };
+    this.#kind.instances.wrote(await this.#write(fields));
   }
 
   /** @param wanted whether the instance is to have each of these */
@@ -49,22 +49,22 @@ export class InstanceWriter {
     if (written.metadata.deletionTimestamp === undefined) this.#kind.instances.wrote(written);
   }
 
-  async #write(members: Readonly<Record<string, JsonValue>>): Promise<KubernetesObject> {
+  async #write(fields: Readonly<Record<string, JsonValue>>): Promise<KubernetesObject> {
     const { client, signal } = this.#kind.options;
-    const operations = metadataPatch(this.#instance, members);
+    const operations = metadataPatch(this.#instance, fields);
     this.#instance = await client.patch(refOf(this.#instance), operations, { fieldManager: controllerManager, signal });
     return this.#instance;
   }
 }
 
 /** Asks the cluster whether the instance has changed since it was read. */
-export async function isOutdated(instance: KubernetesObject, { options }: RunningKind): Promise<boolean> {
+export async function isInstanceOutdated(instance: KubernetesObject, { options }: RunningKind): Promise<boolean> {
   const live = await options.client.get(refOf(instance), { signal: options.signal });
   return live?.metadata.resourceVersion !== instance.metadata.resourceVersion;
 }
 
 /** Rejects with a conflict if the records or the render may be outdated. */
 export async function confirmInstance({ instance }: InstanceWriter, kind: RunningKind): Promise<void> {
-  if (!(await isOutdated(instance, kind))) return;
+  if (!(await isInstanceOutdated(instance, kind))) return;
   throw new ApiStatusError(failure("Conflict", "the instance has changed since it was read"));
 }

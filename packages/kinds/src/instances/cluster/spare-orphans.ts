@@ -12,14 +12,14 @@ import type { RunningKind } from "../cache/running-kind.ts";
 const conditionalTries = 3;
 
 /** Asks the cluster, and not the cache. An instance that is being deleted counts as deleted. */
-export async function isDeleted(instance: KubernetesObject, { options }: RunningKind): Promise<boolean> {
+export async function isInstanceDeleted(instance: KubernetesObject, { options }: RunningKind): Promise<boolean> {
   const present = await options.client.get(refOf(instance), { signal: options.signal });
   return present?.metadata.uid !== instance.metadata.uid || present?.metadata.deletionTimestamp !== undefined;
 }
 
 /** @throws a conflict if the instance was deleted after the pass read it */
 export async function confirmUndeleted(instance: KubernetesObject, kind: RunningKind): Promise<void> {
-  if (instance.metadata.deletionTimestamp === undefined && (await isDeleted(instance, kind)))
+  if (instance.metadata.deletionTimestamp === undefined && (await isInstanceDeleted(instance, kind)))
     throw new ApiStatusError(failure("Conflict", "the instance has been deleted since it was read"));
 }
 

@@ -35,7 +35,7 @@ export async function findPassedClaims(
   const unmounted = findUnmounted([live], wanted, context.parent.fieldManager);
   const ofTemplates = unmounted.flatMap(({ claim, isFromTemplate }) => (isFromTemplate ? claim : []));
   const claims = await readClaims(ofTemplates, listerOf(context));
-  const isReleased = ({ claim }: Mount): boolean =>
+  const mayBeLeft = ({ claim }: Mount): boolean =>
     mayUnmount(claim, wanted.concat(claims.get(formatObjectKey(claim)) ?? []), context);
-  return { hasPassedClaims: mountsAll && unmounted.every(isReleased), heir: heir && keyOf(heir) };
+  return { hasPassedClaims: mountsAll && unmounted.every(mayBeLeft), heir: heir && keyOf(heir) };
 }

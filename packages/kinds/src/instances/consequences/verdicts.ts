@@ -6,16 +6,16 @@ import type { Asker } from "../cause/pass-cause.ts";
  * - `refused`: the check before a rollout rejects the revision.
  * - `withheld`: the rest of the change is made, and what holds the data stays.
  */
-export type Verdict = "refused" | "withheld" | "said";
+export type CostVerdict = "refused" | "withheld" | "said";
 
 /** A consequence, and what becomes of it. */
-export type Cost = Consequence & { readonly verdict: Verdict };
+export type Cost = Consequence & { readonly verdict: CostVerdict };
 
 const mounts = { code: "refused", rollback: "refused", undo: "refused", edit: "said", other: "said" } as const;
 const forCode = { code: "refused", rollback: "refused", undo: "said", edit: "said", other: "said" } as const;
 
 /** Consent turns any verdict into `said`, and a consequence without a row is always only said. */
-export const verdicts: Partial<Record<Consequence["reason"], Readonly<Record<Asker, Verdict>>>> = {
+export const verdicts: Partial<Record<Consequence["reason"], Readonly<Record<Asker, CostVerdict>>>> = {
   ClaimUnmounted: mounts,
   ClaimCovered: mounts,
   DataDeleted: { code: "refused", rollback: "refused", undo: "withheld", edit: "said", other: "withheld" },
@@ -25,6 +25,6 @@ export const verdicts: Partial<Record<Consequence["reason"], Readonly<Record<Ask
   ServiceCutOff: forCode,
 };
 
-export function verdictOf(reason: Consequence["reason"], asker: Asker): Verdict {
+export function verdictOf(reason: Consequence["reason"], asker: Asker): CostVerdict {
   return verdicts[reason]?.[asker] ?? "said";
 }

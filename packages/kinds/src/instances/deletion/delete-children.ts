@@ -45,11 +45,11 @@ export async function deleteChildren(objects: readonly KubernetesObject[], pass:
     await announceFinalized(live, pass);
     await deleteObject(childClient, ref, live.metadata.uid, dependentsFirst(live), signal);
   }
-  return going.map(waitFor);
+  return going.map(findingOfDeletion);
 }
 
 /** A nested instance whose delete hook has failed says how to go on, and the tenant looks only at the outer one. */
-export function waitFor(live: KubernetesObject): Finding {
+export function findingOfDeletion(live: KubernetesObject): Finding {
   const [child, stall] = [refOf(live), conditionOf(live, "Stalled")];
   const isCurrent = live.metadata.deletionTimestamp && stall?.observedGeneration === live.metadata.generation;
   if (stall?.status !== "True" || !isCurrent || !hasDeleteHooks(live)) return { reason: "ChildDeleting", child };

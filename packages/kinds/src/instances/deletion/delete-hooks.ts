@@ -23,7 +23,7 @@ import { HookRunner } from "../hooks/hook-runner.ts";
 import { findingOfHook, InstanceHooks, requestCommand } from "../hooks/instance-hooks.ts";
 import { type DeleteHooks, planDeleteHooks } from "../hooks/plan-hooks.ts";
 import type { InstancePass } from "../instance-pass.ts";
-import { turnOfHooks } from "../job-turns.ts";
+import { slotForHooks } from "../job-slot.ts";
 import { renderInstance } from "../render/render-instance.ts";
 import { dropFormerSecret, findFormerSecret, inheritSecret } from "../restore/former-secret.ts";
 import { saveSecret } from "../secrets/generated-secret.ts";
@@ -32,10 +32,10 @@ import { isStuckJob } from "../workloads/running-jobs.ts";
 import { deleteChildren } from "./delete-children.ts";
 import { type DeletionMode, missingChildren } from "./deletion-mode.ts";
 import { observedAmong, saveLastSeen, withLastSeen } from "./last-seen.ts";
-import { warn } from "./warn.ts";
+import { warnOfDeletion } from "./warn-of-deletion.ts";
 
 /** `done`: no hook is owed any more. `again`: a write causes another pass. */
-export type Step = "done" | "again" | readonly Finding[];
+export type DeletionProgress = "done" | "again" | readonly Finding[];
 
 interface RenderedHooks extends DeleteHooks {
   readonly context: PassContext;
@@ -84,7 +84,7 @@ export class DeletionHooks {
   }
 
   /** @throws if the kind lacks a right. The caller decides when that is for good. */
-  async advance(mode: DeletionMode, objects: readonly KubernetesObject[]): Promise<Step> {
+  async advance(mode: DeletionMode, objects: readonly KubernetesObject[]): Promise<DeletionProgress> {
     if (!this.areOwed) return "done";
     const { instance, revision, stable, kind } = this.#pass;
     if (await isInTerminatingNamespace(this.#pass))
@@ -147,7 +147,7 @@ export class DeletionHooks {
     return this.end();
   }
 
-  async #before(hooks: RenderedHooks): Promise<Step> {
+  async #before(hooks: RenderedHooks): Promise<DeletionProgress> {
     const { phase, released } = this.#store.record;
     // An install that never got past its `pre-install` hooks has nothing to back up, and a hook would hang for the same reason.
     const isEmpty =
@@ -161,7 +161,7 @@ export class DeletionHooks {
     return "again";
   }
 
-  async #after(hooks: RenderedHooks): Promise<Step> {
+  async #after(hooks: RenderedHooks): Promise<DeletionProgress> {
     const { post, named, context, objects } = hooks;
     const present = new Set(objects.map(keyOf));
     if (this.#store.record.deletion === "foreground" && [...named].some((key) => !present.has(key))) {
@@ -176,9 +176,9 @@ export class DeletionHooks {
     return step === "done" ? this.end() : step;
   }
 
-  async #run(hooks: readonly DueHook[], { context, objects }: RenderedHooks): Promise<Step> {
+  async #run(hooks: readonly DueHook[], { context, objects }: RenderedHooks): Promise<DeletionProgress> {
     const { instance } = this.#pass;
-    const runner = new HookRunner(this.#store, turnOfHooks(context), context);
+    const runner = new HookRunner(this.#store, slotForHooks(context), context);
     const [next] = runner.pending(hooks);
     const wait = await runner.advance(hooks, () => true);
     await runner.tidy(hooks);
@@ -206,11 +206,11 @@ export class DeletionHooks {
     const request = { parent, revision, secrets: this.#secrets, cached: withLastSeen(objects, parent) };
     const rendered = await renderInstance(request, kind);
     if ("state" in rendered) return rendered.message;
-    const lacking = rendered.needs ?? rendered.unserved;
+    const lacking = rendered.needs ?? rendered.missingKind;
     if (lacking !== undefined) return lacking;
     const [reader, writer] = [this.#pass.reader(), this.#writer];
-    const occasion = { reader, writer, deleted: memory.deletedJobs, waitedMs: diagnosisMs };
-    const context = createContext(request, rendered, kind, occasion);
+    const passOptions = { reader, writer, deleted: memory.deletedJobs, waitedMs: diagnosisMs };
+    const context = createContext(request, rendered, kind, passOptions);
     try {
       return { ...planDeleteHooks(context), context, objects };
     } catch (error) {
@@ -224,7 +224,7 @@ export class DeletionHooks {
     await this.#store.confirm();
     const { kind, metadata } = this.#pass.instance;
     const message = `Skipped ${events.join(" and ")} hooks of ${kind} ${formatKey(metadata)}, because ${why}`;
-    await warn("HookSkipped", message, this.#pass, about);
+    await warnOfDeletion("HookSkipped", message, this.#pass, about);
   }
 }
 

@@ -11,17 +11,17 @@ import type { Findings } from "../../record/findings.ts";
 import { hasSecondOwner } from "../../record/second-owner.ts";
 import { resourceOf, servedAmong } from "../cache/resources.ts";
 import { faultOf } from "../cluster/faults.ts";
-import { InstanceWriter, isOutdated } from "../cluster/instance-writer.ts";
+import { InstanceWriter, isInstanceOutdated } from "../cluster/instance-writer.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import { deleteAnchor, readAnchor } from "../ownership/anchor.ts";
-import { holdsChildren, isHeld } from "../ownership/next-owners.ts";
+import { needsSecondOwner, usesSecondOwner } from "../ownership/next-owners.ts";
 import { settleOwners } from "../ownership/second-owner.ts";
 import { isKeptNamespace } from "../prune/left-behind.ts";
 import { briefFaultMs } from "../timing.ts";
-import { deleteChildren, isClusterChild, nextToDelete, waitFor } from "./delete-children.ts";
-import { DeletionHooks, type Step } from "./delete-hooks.ts";
+import { deleteChildren, findingOfDeletion, isClusterChild, nextToDelete } from "./delete-children.ts";
+import { DeletionHooks, type DeletionProgress } from "./delete-hooks.ts";
 import { type DeletionMode, deletionModeOf } from "./deletion-mode.ts";
-import { warn } from "./warn.ts";
+import { warnOfDeletion } from "./warn-of-deletion.ts";
 
 /** The finalizer of instances whose children wait for each other or cannot have an owner, or whose deletion needs a warning. Kubernetes collects all other children. */
 export const childrenFinalizer = "slipway/children";
@@ -50,7 +50,11 @@ export async function finalizeInstance(pass: InstancePass, secrets: SecretValues
   }
 }
 
-async function advance(pass: InstancePass, writer: InstanceWriter, hooks: DeletionHooks | undefined): Promise<Step> {
+async function advance(
+  pass: InstancePass,
+  writer: InstanceWriter,
+  hooks: DeletionHooks | undefined,
+): Promise<DeletionProgress> {
   const { parent, kind } = pass;
   if (await hooks?.dropsOldRequest()) return "again";
   const found = await observe(pass);
@@ -58,7 +62,7 @@ async function advance(pass: InstancePass, writer: InstanceWriter, hooks: Deleti
   const { mode } = found;
   if (mode === "collecting" && (hooks || found.objects.some(hasSecondOwner))) {
     const going = found.objects.filter(({ metadata }) => metadata.deletionTimestamp);
-    return [{ reason: "Collecting" }, ...going.map(waitFor)];
+    return [{ reason: "Collecting" }, ...going.map(findingOfDeletion)];
   }
   // Each write clears a `skip`. Whoever puts that back at once would keep the finalizers from ever being removed.
   if (mode === "orphan" && hooks?.areOwed) await hooks.end();
@@ -93,7 +97,7 @@ async function observe(pass: InstancePass): Promise<Observed | undefined> {
   }
   // In this order, an orphan deletion that has reached one of the objects also shows in the instance or in the anchor.
   const objects = await kind.listObjectsOf([parent]);
-  if (await isOutdated(instance, kind)) return undefined;
+  if (await isInstanceOutdated(instance, kind)) return undefined;
   try {
     return { objects, mode: deletionModeOf({ ...facts, objects, anchor: await readAnchor(instance, kind) }) };
   } catch (error) {
@@ -115,7 +119,7 @@ async function letGo({ mode, objects }: Observed, pass: InstancePass, writer: In
   const unreachable = uncollectedChildren(pass).filter(isUnreachable);
   const orphans = objects.filter((each) => isClusterChild(each, parent)).map(refOf);
   // Only the anchor protects an orphan that still has the second owner, or one without an owner while the finalizer lasts.
-  const isNeeded = holdsChildren(instance) && recordedChildren(instance).map(refOfChild).some(isUnreachable);
+  const isNeeded = usesSecondOwner(instance) && recordedChildren(instance).map(refOfChild).some(isUnreachable);
   // An orphaned anchor is never collected, and an earlier pass may have removed the second owners that would show it.
   const dropsAnchor = mode === "orphan" ? !isNeeded : mayHaveAnchor(pass);
   if (dropsAnchor && orphans.length === 0) await deleteAnchor(instance, kind);
@@ -135,13 +139,15 @@ function uncollectedChildren({ instance, objects }: InstancePass): readonly Obje
   return recordedChildren(instance)
     .filter(
       (child) =>
-        (holds && isHeld(child, instance)) || (refOfChild(child).namespace === "" && instance.metadata.namespace),
+        (holds && needsSecondOwner(child, instance)) ||
+        (refOfChild(child).namespace === "" && instance.metadata.namespace),
     )
     .map(refOfChild);
 }
 
 async function warnOfLeft(left: readonly ObjectRef[], how: string, pass: InstancePass): Promise<void> {
-  if (left.length > 0) await warn("LeftBehind", `Left behind, ${how}: ${listSome(left.map(formatReference))}`, pass);
+  if (left.length > 0)
+    await warnOfDeletion("LeftBehind", `Left behind, ${how}: ${listSome(left.map(formatReference))}`, pass);
 }
 
 /** A server that has just started refuses everybody, so one refusal is not enough. A webhook's denial never counts. */

@@ -6,7 +6,7 @@ import { type FoundData, findRecord } from "../../record/children.ts";
 import { unpack } from "../cache/packed-object.ts";
 import { resourceNameOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import type { Collection } from "../cache/seen-deletions.ts";
+import type { CollectedInstance } from "../cache/seen-deletions.ts";
 import { announceDeletion, recordDataEvent } from "../cluster/announce-data.ts";
 import { findLostData } from "../consequences/find-data.ts";
 import type { InstancePass } from "../instance-pass.ts";
@@ -30,7 +30,7 @@ export async function announceSwept(child: KubernetesObject, kind: RunningKind):
 }
 
 /** Announces the children that Kubernetes collects. No finalizer waits for this, so that deletions work without a controller. */
-export async function announceCollected({ examined, ...packed }: Collection, kind: RunningKind): Promise<void> {
+export async function announceCollected({ examined, ...packed }: CollectedInstance, kind: RunningKind): Promise<void> {
   const instance = unpack(packed.instance);
   for (const child of packed.objects.map(unpack)) {
     const { uid } = child.metadata;

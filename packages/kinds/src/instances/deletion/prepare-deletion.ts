@@ -6,7 +6,7 @@ import type { InstanceWriter } from "../cluster/instance-writer.ts";
 import type { PassContext } from "../context.ts";
 import { ensureAnchor } from "../ownership/anchor.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
-import { listsAll } from "../render/extent.ts";
+import { listsAllChildren } from "../render/extent.ts";
 import { childrenFinalizer } from "./delete-instance.ts";
 
 /** Gives an instance the anchor and the finalizers that its deletion will need. Call it before the children are written. */
@@ -22,7 +22,7 @@ export async function prepareDeletion({ cached, rendered, writer, kind }: PassCo
   if (isWide || (hasOwnHooks && !hasDependent())) await ensureAnchor(writer.instance, kind);
   await writer.setFinalizers({
     ...((isWide || hasHooks) && { [childrenFinalizer]: true }),
-    ...((hasHooks || listsAll(rendered)) && { [hooksFinalizer]: hasHooks }),
+    ...((hasHooks || listsAllChildren(rendered)) && { [hooksFinalizer]: hasHooks }),
   });
 }
 

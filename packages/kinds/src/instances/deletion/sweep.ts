@@ -23,7 +23,7 @@ import { deletionModeOf } from "./deletion-mode.ts";
  * @param objects those to look at. @default all with that label
  * @returns whether it has changed any
  */
-export async function sweep(
+export async function sweepLeftovers(
   id: string,
   kind: RunningKind,
   objects: readonly KubernetesObject[] = kind.children.of(formerParent(id, {}, kind)),
@@ -40,18 +40,18 @@ export async function sweep(
     const parent = formerParent(id, formerOf(owned[0]), kind);
     if (await exists(parent.object, kind)) continue;
     const mode = deletionModeOf({ parent, objects: owned, anchor: await readAnchor(parent.object, kind) });
-    await (mode === "orphan" ? releaseOrphans(parent, kind) : collect(owned, parent.object, kind));
+    await (mode === "orphan" ? disownOrphans(parent, kind) : collect(owned, parent.object, kind));
     hasSwept = true;
   }
   return hasSwept;
 }
 
 /** Sweeps what an earlier instance of the same name has left. What it may not delete, the new instance inherits. */
-export async function sweepEarlier({ instance, objects, memory, kind }: InstancePass): Promise<boolean> {
+export async function sweepEarlierInstance({ instance, objects, memory, kind }: InstancePass): Promise<boolean> {
   const left = [...objects.values()].filter(
     (live) => !isOwnedBy(instance, live) && secondOwnedFor(live) !== instance.metadata.uid,
   );
-  return sweep(memory.marks.labels[instanceLabel] ?? "", kind, left).catch((error: unknown) =>
+  return sweepLeftovers(memory.marks.labels[instanceLabel] ?? "", kind, left).catch((error: unknown) =>
     isRefusal(error) ? false : Promise.reject(error),
   );
 }
@@ -70,7 +70,7 @@ async function exists({ metadata: { namespace, uid } }: KubernetesObject, kind: 
 }
 
 /** Reads them from the cluster, because one that the cache lacks would be deleted once the anchor is gone. */
-async function releaseOrphans(parent: Parent, kind: RunningKind): Promise<void> {
+async function disownOrphans(parent: Parent, kind: RunningKind): Promise<void> {
   const { object: instance } = parent;
   for (const live of await kind.listObjectsOf([parent])) {
     if (secondOwnedFor(live) === instance.metadata.uid) await writeOwners(live, survivingOwners(live), instance, kind);

@@ -6,9 +6,9 @@ import { ApiStatusError, type KubernetesObject, textAt } from "@slipway/objects"
 import { hasStatusCode, isDefinition, isDenial } from "@slipway/objects/facts";
 import { isRetriedSilently } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { refused } from "../plan/examine-child.ts";
+import { changesTemplate, preparePodDryRun } from "../plan/dry-run-pod.ts";
+import { blockedChild } from "../plan/examine-child.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
-import { changesTemplate, trialOf } from "../plan/trial-pod.ts";
 import type { ChildProblem } from "../status/refusals.ts";
 
 /** Dry-runs the changed children and their pods. Returns the plan with the problems for which the `pre-upgrade` hooks wait. */
@@ -19,7 +19,7 @@ export async function checkUpgrade(plan: PassPlan, context: PassContext): Promis
   };
   const changed = plan.changes.filter(({ action, target }) => action !== "unchanged" && !awaitsSchema(target, plan));
   const found = (await mapBounded(changed, context.concurrency, check)).flat();
-  const blocked = new Map(found.map((problem) => [problem.target.key, refused(problem).change]));
+  const blocked = new Map(found.map((problem) => [problem.target.key, blockedChild(problem).change]));
   return {
     ...plan,
     changes: plan.changes.map((change) => blocked.get(change.target.key) ?? change),
@@ -54,7 +54,7 @@ async function checkChild(change: Change, plan: PassPlan, context: PassContext):
 
 async function checkPod(change: Change, plan: PassPlan, context: PassContext): Promise<ChildProblem | undefined> {
   if (!changesTemplate(change)) return undefined;
-  const { pod, mayLift } = trialOf(change.target, plan);
+  const { pod, mayLift } = preparePodDryRun(change.target, plan);
   const error = await findLastingRefusal("create", pod, context);
   if (error === undefined || mayLift(error.message)) return undefined;
   const reason = `its pods would be refused: ${explain(error).replace(/^pods "[^"]*" is forbidden: /, "")}`;

@@ -4,7 +4,7 @@ import type { DeclaredHook } from "../../record/declared-hooks.ts";
 import { digestOf, digestOfAll } from "../cause/digests.ts";
 import type { PassContext } from "../context.ts";
 import { type ActionMark, actionsIn, isMarkOf } from "../render/action-marks.ts";
-import { isAwaited } from "./hook-ids.ts";
+import { hasResult } from "./hook-ids.ts";
 
 const maxDeclared = 30;
 
@@ -13,7 +13,7 @@ export function declareHooks(
   { rendered, parent, secrets }: PassContext,
 ): readonly DeclaredHook[] {
   return hooks
-    .filter(isAwaited)
+    .filter(hasResult)
     .slice(0, maxDeclared)
     .map((target) => {
       const [{ kind, name, namespace }, { metadata: _, ...content }] = [target.ref, target.body];

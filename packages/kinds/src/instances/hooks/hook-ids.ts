@@ -14,14 +14,14 @@ export interface DueHook extends HookStep, Omit<HookRun, "event"> {}
 export type RunnableHook = HookRun & Pick<HookStep, "target" | "deletePolicies">;
 
 /** Whether a hook has a result. Any other only has to exist. */
-export function isAwaited(target: Target): boolean {
+export function hasResult(target: Target): boolean {
   return runsToEnd(target.ref) || isCustom(target.body);
 }
 
-export type Digests = (body: KubernetesObject) => string;
+export type BodyHasher = (body: KubernetesObject) => string;
 
 /** Hashes hooks and children with the owner reference that they had when the install or upgrade began. */
-export function digestsIn({ apiVersion }: Pick<HookRecord, "apiVersion">, { object }: Parent): Digests {
+export function bodyHasherFor({ apiVersion }: Pick<HookRecord, "apiVersion">, { object }: Parent): BodyHasher {
   return (body) => {
     const owners = body.metadata.ownerReferences;
     if (apiVersion === undefined || owners === undefined) return digestOf(body);
@@ -35,7 +35,7 @@ export function withRunIds(
   record: Pick<HookRecord, "run" | "apiVersion">,
   parent: Parent,
 ): readonly DueHook[] {
-  const [{ run }, { object }, digestOfBody] = [record, parent, digestsIn(record, parent)];
+  const [{ run }, { object }, digestOfBody] = [record, parent, bodyHasherFor(record, parent)];
   const digests = new Map(steps.map(({ target }) => [target, digestOfBody(target.body)]));
   return steps.map((step) => {
     const { event, target } = step;
@@ -46,8 +46,8 @@ export function withRunIds(
     const place = digestOf([event, group, kind, object.metadata.namespace ? "" : namespace, name]);
     const isOnce = event.endsWith("-delete") || !isForUpgrade(target.body);
     // A hook that only has to exist, such as the account of a Job, is made again for each attempt.
-    const version = isAwaited(target) ? digestOf([run, digests.get(target) ?? ""]) : attempt;
-    return { ...step, attempt, id: isOnce && isAwaited(target) ? place : `${place}.${version}` };
+    const version = hasResult(target) ? digestOf([run, digests.get(target) ?? ""]) : attempt;
+    return { ...step, attempt, id: isOnce && hasResult(target) ? place : `${place}.${version}` };
   });
 }
 

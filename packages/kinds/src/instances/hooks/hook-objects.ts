@@ -40,7 +40,7 @@ import { noteWritten, type PassContext } from "../context.ts";
 import { readinessRulesOf } from "../render/ready-when.ts";
 import type { Wait } from "../timing.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
-import { isAwaited, type RunnableHook } from "./hook-ids.ts";
+import { hasResult, type RunnableHook } from "./hook-ids.ts";
 import { isUsedByPods } from "./hook-needs.ts";
 import { withPausedTimeToLive } from "./time-to-live.ts";
 
@@ -73,7 +73,7 @@ export class HookObjects {
 
   /** Returns `undefined` if the hook has succeeded. */
   async judge({ target, event }: RunnableHook, live: KubernetesObject): Promise<Wait | undefined> {
-    if (!isAwaited(target)) return undefined;
+    if (!hasResult(target)) return undefined;
     const readinessRules = new Map([...(readinessRulesOf(this.#context.revision.code) ?? []), ...hookRules]);
     const hasRule =
       this.#context.rendered.ruleOf?.(live) !== undefined || readinessRules.has(formatGroupKind(target.ref));
@@ -143,7 +143,7 @@ export class HookObjects {
     if (left?.metadata.deletionTimestamp !== undefined) {
       return { message: `${formatReference(ref)}: the old one is being deleted`, hasFailed: false };
     }
-    if (left !== undefined && (hook.event.endsWith("-delete") || hook.event === "action") && isAwaited(hook.target)) {
+    if (left !== undefined && (hook.event.endsWith("-delete") || hook.event === "action") && hasResult(hook.target)) {
       const fact =
         "is kept from an earlier run, whose result does not count. The kind has to give each run its own name";
       return { message: `${formatReference(ref)} ${fact}`, hasFailed: true };

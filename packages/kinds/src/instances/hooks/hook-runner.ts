@@ -13,10 +13,10 @@ import { isRequiredByPods } from "./hook-needs.ts";
 import { HookObjects } from "./hook-objects.ts";
 import type { HookWait, InstanceHooks } from "./instance-hooks.ts";
 import { findInvalidHooks } from "./plan-hooks.ts";
-import { pausePatch, resumePatch } from "./time-to-live.ts";
+import { pauseTimeToLivePatch, resumeTimeToLivePatch } from "./time-to-live.ts";
 
 /** Hooks take turns with actions. */
-export interface Turn {
+export interface HookSlot {
   /** Returns what a hook has to wait for before it starts. */
   take(): Promise<Wait | undefined>;
   /** Says that no hook runs, or is about to. */
@@ -32,16 +32,16 @@ type Progress = "done" | "blocked" | HookWait;
  */
 export class HookRunner {
   readonly #store: InstanceHooks;
-  readonly #turn: Turn;
+  readonly #slot: HookSlot;
   readonly #context: PassContext;
   readonly #objects: HookObjects;
   #request: InstanceHooks["request"];
   #wait: HookWait | undefined;
 
-  constructor(store: InstanceHooks, turn: Turn, context: PassContext) {
+  constructor(store: InstanceHooks, slot: HookSlot, context: PassContext) {
     this.#store = store;
     this.#request = store.request;
-    this.#turn = turn;
+    this.#slot = slot;
     this.#context = context;
     this.#objects = new HookObjects(context);
   }
@@ -130,7 +130,7 @@ export class HookRunner {
   }
 
   async #startAlone(hook: DueHook): Promise<Progress> {
-    const wait = await this.#turn.take();
+    const wait = await this.#slot.take();
     if (wait === undefined) return this.#start(hook);
     return { ...wait, event: hook.event, message: `${formatReference(hook.target.ref)}: ${wait.message}` };
   }
@@ -182,11 +182,11 @@ export class HookRunner {
       const run = runOf(live, this.#context.parent.object);
       if (run === undefined || run.event === "action") continue;
       needed.add(run.id);
-      if (!done.includes(run.id)) await this.#objects.patch(live, pausePatch(live));
+      if (!done.includes(run.id)) await this.#objects.patch(live, pauseTimeToLivePatch(live));
       else if (!open.has(run.event) && isSpent(live)) await this.#objects.delete(live);
-      else await this.#objects.patch(live, resumePatch(live));
+      else await this.#objects.patch(live, resumeTimeToLivePatch(live));
     }
-    if (this.state !== "busy") await this.#turn.end();
+    if (this.state !== "busy") await this.#slot.end();
     const kept = done.filter((id) => needed.has(id) || isOnceId(id));
     // Removing the ids of past runs costs a write, so it waits until there are many.
     if (done.length - kept.length > 20) await this.#store.save({ done: kept });

@@ -4,14 +4,14 @@ import { type HookEvent, isHook, remedy, runsToEnd } from "@slipway/objects/fact
 import type { SecretValues } from "@slipway/objects/secrets";
 import { hooksFormat } from "../../definition/format.ts";
 import type { Finding } from "../../record/findings.ts";
-import { emptyRecord, type HookRecord } from "../../record/hook-record.ts";
-import { argumentsFor } from "../../record/kubectl-arguments.ts";
+import { emptyHookRecord, type HookRecord } from "../../record/hook-record.ts";
+import { kubectlArgumentsFor } from "../../record/kubectl-arguments.ts";
 import { formatHooks, hookRecordAnnotation, type StoredHooks, storedHooksOf } from "../../record/stored-hooks.ts";
 import { mayVary } from "../../render/read-record.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { faultOf } from "../cluster/faults.ts";
 import { confirmInstance, type InstanceWriter } from "../cluster/instance-writer.ts";
-import { listsAll } from "../render/extent.ts";
+import { listsAllChildren } from "../render/extent.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import type { Wait } from "../timing.ts";
 
@@ -23,7 +23,7 @@ export function tracksHooks(instance: KubernetesObject, rendered: Rendered, { st
   const { serial, record } = storedHooksOf(instance);
   if (serial > 0 || rendered.actionMarks !== undefined) return true;
   if (rendered.children.some(({ value }) => isHook(value.toJSON() as JsonObject))) return true;
-  const mayGrow = !listsAll(rendered) || mayVary(rendered.reads);
+  const mayGrow = !listsAllChildren(rendered) || mayVary(rendered.reads);
   return record?.input === undefined && mayGrow && state.definition.spec.format >= hooksFormat;
 }
 
@@ -50,7 +50,7 @@ export class InstanceHooks {
   }
 
   get record(): HookRecord {
-    return this.#stored.record ?? emptyRecord;
+    return this.#stored.record ?? emptyHookRecord;
   }
 
   /** The record as it is stored, for its copy in the status. */
@@ -81,7 +81,7 @@ export class InstanceHooks {
 
 export function requestCommand(request: "retry" | "skip" | "install", instance: KubernetesObject): string {
   const names = { retry: "RetryHook", skip: "SkipHook", install: "RunInstallHooks" } as const;
-  return remedy(names[request], argumentsFor(instance));
+  return remedy(names[request], kubectlArgumentsFor(instance));
 }
 
 /** The hook that a parent waits for. A failed one has no `live` if its delete policy has removed it. */
@@ -97,6 +97,8 @@ export function findingOfHook(wait: HookWait, instance: KubernetesObject): Findi
   if (!hasFailed) return { reason: "HookRunning", ...facts };
   if (refusal !== undefined) return { reason: "HookRefused", ...facts, fault: faultOf(refusal.error) };
   const retry =
-    live && runsToEnd(refOf(live)) ? remedy("DeleteJobOrPod", argumentsFor(live)) : requestCommand("retry", instance);
+    live && runsToEnd(refOf(live))
+      ? remedy("DeleteJobOrPod", kubectlArgumentsFor(live))
+      : requestCommand("retry", instance);
   return { reason: "HookFailed", ...facts, retry };
 }

@@ -4,7 +4,7 @@ import type { Change, Target } from "@slipway/deploy";
 import { isKept, stepsOf, stepsOfRun } from "@slipway/deploy/engine";
 import { isJsonObject, type KubernetesObject, type ObjectKey, type ObjectRef } from "@slipway/objects";
 import { eventsOf, hasStatusCode, isForUpgrade, isHook } from "@slipway/objects/facts";
-import { type HookRecord, recordFor, takenIn } from "../../record/hook-record.ts";
+import { foreignUidsIn, type HookRecord, hookRecordFor } from "../../record/hook-record.ts";
 import { storedHooksOf } from "../../record/stored-hooks.ts";
 import { digestOfAll } from "../cause/digests.ts";
 import { digestOfSettings, isAskedFor } from "../cause/pass-cause.ts";
@@ -13,7 +13,7 @@ import type { PassPlan } from "../plan/plan-pass.ts";
 import { isProvisional } from "../render/extent.ts";
 import { findingOfRefusal, foreignAmong, type RefusalFinding } from "../status/refusals.ts";
 import { preparePass } from "../targets.ts";
-import { type Digests, type DueHook, digestsIn, isAwaited, withRunIds } from "./hook-ids.ts";
+import { type BodyHasher, bodyHasherFor, type DueHook, hasResult, withRunIds } from "./hook-ids.ts";
 import { childrenNamedBy } from "./hook-needs.ts";
 
 export interface PlannedHooks {
@@ -34,8 +34,8 @@ export function planHooks(stored: HookRecord | undefined, plan: PassPlan, contex
   // The hash covers the input as it was rendered, so that an upgrade of the controller is no upgrade of its instances.
   const bodies = rendered.children.map(({ value }) => value.toJSON()).filter(isJsonObject);
   const apiVersion = stored?.apiVersion ?? parent.object.apiVersion;
-  const digestOf = digestsIn({ apiVersion }, parent);
-  const next = recordFor(stored, {
+  const digestOf = bodyHasherFor({ apiVersion }, parent);
+  const next = hookRecordFor(stored, {
     input: isProvisional(rendered)
       ? undefined
       : digestOfAll(bodies.filter((each) => !isHook(each) || isForUpgrade(each))),
@@ -53,25 +53,25 @@ export function planHooks(stored: HookRecord | undefined, plan: PassPlan, contex
   });
   const record = { ...next, apiVersion };
   if (isProvisional(rendered)) return { record, due: [] };
-  const members = new Set(changes.map(({ target }) => target.key));
-  const steps = stepsOfRun(record.phase.owed, hooks, members, plan.order);
+  const childKeys = new Set(changes.map(({ target }) => target.key));
+  const steps = stepsOfRun(record.phase.owed, hooks, childKeys, plan.order);
   const due = withoutExempt(withRunIds(steps, record, parent), record, digestOf);
   // A parent whose names were taken from the start may be a duplicate, whose delete hooks would clean up after the original.
   const onDelete = (["pre-delete", "post-delete"] as const).filter(
-    (event) => takenIn(record).length === 0 && hooks.some(({ body }) => eventsOf(body).includes(event)),
+    (event) => foreignUidsIn(record).length === 0 && hooks.some(({ body }) => eventsOf(body).includes(event)),
   );
   return { record: { ...record, onDelete: onDelete.length > 0 ? onDelete : undefined }, due };
 }
 
 /** A change of scale runs only the hooks that it has changed, and the objects that those may need, such as their accounts. */
-function withoutExempt(due: readonly DueHook[], { exempt }: HookRecord, digestOf: Digests): readonly DueHook[] {
+function withoutExempt(due: readonly DueHook[], { exempt }: HookRecord, digestOf: BodyHasher): readonly DueHook[] {
   if (exempt === undefined) return due;
   const changed = due.filter(
     ({ event, target }) => !event.endsWith("-upgrade") || !exempt.includes(digestOf(target.body)),
   );
   const serves = ({ target, event }: DueHook): boolean =>
-    !isAwaited(target) &&
-    changed.some((each) => isAwaited(each.target) && (each.event === event || event === "pre-upgrade"));
+    !hasResult(target) &&
+    changed.some((each) => hasResult(each.target) && (each.event === event || event === "pre-upgrade"));
   return due.filter((hook) => changed.includes(hook) || serves(hook));
 }
 

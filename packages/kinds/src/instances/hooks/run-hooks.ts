@@ -6,16 +6,16 @@ import { isSecret, type ObjectKey } from "@slipway/objects";
 import { type HookEvent, isBefore } from "@slipway/objects/facts";
 import type { Finding } from "../../record/findings.ts";
 import { phaseOwing } from "../../record/hook-record.ts";
-import type { Judged } from "../apply/await-children.ts";
-import type { Written } from "../apply/write-children.ts";
+import type { JudgedChildren } from "../apply/await-children.ts";
+import type { WrittenChildren } from "../apply/write-children.ts";
 import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { isProvisional } from "../render/extent.ts";
 import { foreignAmong } from "../status/refusals.ts";
 import { deadlockMs } from "../timing.ts";
-import { type DueHook, digestsIn, isAwaited } from "./hook-ids.ts";
+import { bodyHasherFor, type DueHook, hasResult } from "./hook-ids.ts";
 import { childrenNamedBy, isNamedByChild } from "./hook-needs.ts";
-import { HookRunner, type Turn } from "./hook-runner.ts";
+import { HookRunner, type HookSlot } from "./hook-runner.ts";
 import { findingOfHook, type HookWait, type InstanceHooks } from "./instance-hooks.ts";
 import { planHooks } from "./plan-hooks.ts";
 
@@ -32,14 +32,14 @@ export interface PassHooks {
   /** The children that are also `pre-` hooks. They are applied as children, before the other hooks. */
   readonly early: readonly ObjectKey[];
   /** Present if a `pre-` hook is pending. */
-  readonly awaitsHook: Written["awaitsHook"];
+  readonly awaitsHook: WrittenChildren["awaitsHook"];
 }
 
 /** Stores what the pass owes, before it writes a child. Returns `undefined` for a provisional render, for which no hook runs. */
 export async function beginHooks(
   store: InstanceHooks,
   plan: PassPlan,
-  turn: Turn,
+  slot: HookSlot,
   context: PassContext,
 ): Promise<PassHooks | undefined> {
   const [{ targets }, { record, due: all }] = [plan, planHooks(store.stored.record, plan, context)];
@@ -49,7 +49,7 @@ export async function beginHooks(
   const due = all.filter(({ target }) => !bodies.has(target.key));
   const next = due.find(({ id, event }) => isBefore(event) && !record.done.includes(id));
   const needed = next && needsOf(next, early, plan);
-  const digestOf = digestsIn(record, context.parent);
+  const digestOf = bodyHasherFor(record, context.parent);
   const awaitsHook = (key: ObjectKey): boolean => {
     if (needed?.has(key)) return false;
     const body = bodies.get(key);
@@ -61,15 +61,19 @@ export async function beginHooks(
   const released = targets.flatMap(({ body }) => (isSecret(body) ? [] : digestOf(body)));
   await store.save(next ? {} : { released }, record);
   const own = plan.hooks.filter(({ key }) => !bodies.has(key));
-  return { store, runner: new HookRunner(store, turn, context), own, due, early, awaitsHook: next && awaitsHook };
+  return { store, runner: new HookRunner(store, slot, context), own, due, early, awaitsHook: next && awaitsHook };
 }
 
 /** Whether a hook of this event has yet to succeed. */
-export function owes(hooks: PassHooks | undefined, event: HookEvent): boolean {
+export function owesHook(hooks: PassHooks | undefined, event: HookEvent): boolean {
   return hooks?.runner.pending(hooks.due).some((each) => each.event === event) === true;
 }
 
-export async function runHooks(hooks: PassHooks, judged: Judged, context: PassContext): Promise<readonly Finding[]> {
+export async function runHooks(
+  hooks: PassHooks,
+  judged: JudgedChildren,
+  context: PassContext,
+): Promise<readonly Finding[]> {
   const isTaken = foreignAmong(judged.problems).length > 0;
   if (!isTaken) await hooks.runner.inherit(hooks.own);
   const unrepaired = hooks.awaitsHook || isTaken ? undefined : await repair(hooks, judged.plan);
@@ -82,12 +86,12 @@ export async function runHooks(hooks: PassHooks, judged: Judged, context: PassCo
 
 function repair({ runner, own }: PassHooks, plan: PassPlan): Promise<HookWait | undefined> {
   const lasting = [...stepsOf("pre-install", own, plan.order), ...stepsOf("pre-upgrade", own, plan.order)].filter(
-    ({ target, deletePolicies }) => !isAwaited(target) && !deletePolicies.includes("hook-succeeded"),
+    ({ target, deletePolicies }) => !hasResult(target) && !deletePolicies.includes("hook-succeeded"),
   );
   return runner.repair(lasting, ({ target }) => isNamedByChild(target, plan.targets));
 }
 
-async function advance(hooks: PassHooks, judged: Judged, context: PassContext): Promise<readonly Finding[]> {
+async function advance(hooks: PassHooks, judged: JudgedChildren, context: PassContext): Promise<readonly Finding[]> {
   const { store, runner, own, due, early } = hooks;
   const [{ plan, readiness, problems, waitingFor }, { rendered, parent, kind, waitedMs = 0 }] = [judged, context];
   // A claim may be bound only once the hook's pod uses it.
@@ -96,15 +100,15 @@ async function advance(hooks: PassHooks, judged: Judged, context: PassContext): 
   const hasNeeds = (hook: DueHook): boolean =>
     [...needsOf(hook, early, plan)].every((key) => readiness.has(key)) && (hook.target.dependsOn ?? []).every(isUsable);
   const pre = due.filter(({ event }) => isBefore(event));
-  const isHeld = problems.some(({ is, holdsHooks }) => is === "foreign" || holdsHooks);
-  const before = await runner.advance(pre, (hook) => !isHeld && hasNeeds(hook));
+  const isBlocked = problems.some(({ is, holdsHooks }) => is === "foreign" || holdsHooks);
+  const before = await runner.advance(pre, (hook) => !isBlocked && hasNeeds(hook));
   if (before !== "done") return before === "blocked" ? [] : [findingOfHook(before, parent.object)];
   if (hooks.awaitsHook) return []; // the record's change causes the pass that applies the children
 
   const post = due
     .filter(({ event }) => !isBefore(event))
     .sort((a, b) => Number(waitsForChildren(a)) - Number(waitsForChildren(b)));
-  const isReady = problems.length === 0 && waitingFor === undefined && rendered.unserved === undefined;
+  const isReady = problems.length === 0 && waitingFor === undefined && rendered.missingKind === undefined;
   const { phase, inherited } = store.record;
   const left = phaseOwing(phase.owed.filter((event) => !isBefore(event) && post.length > 0));
   await store.save(isReady ? { phase: left, inherited: inherited && { ...inherited, isSettling: false } } : {});

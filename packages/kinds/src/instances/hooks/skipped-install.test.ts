@@ -1,7 +1,7 @@
 import { createTarget } from "@slipway/deploy/engine";
 import { expect, test } from "vitest";
 import { annotated, fakePass, mounting, object, type Scene } from "../../../../../tests/support/fake-pass.ts";
-import { emptyRecord, type HookRecord, phaseOwing } from "../../record/hook-record.ts";
+import { emptyHookRecord, type HookRecord, phaseOwing } from "../../record/hook-record.ts";
 import { findSkippedInstall } from "./skipped-install.ts";
 
 const hooks = Object.entries({ seed: "post-install", migrate: "pre-install,pre-upgrade", dump: "pre-delete" }).map(
@@ -15,7 +15,7 @@ const upgrading = { ...skipped, run: 1, phase: phaseOwing(["pre-upgrade", "post-
 async function find(stored: Partial<HookRecord>, scene: Scene = {}, request?: string) {
   const store = {
     request,
-    record: { ...emptyRecord, ...stored },
+    record: { ...emptyHookRecord, ...stored },
     stored: { serial: stored === copied ? 0 : 1 },
     save: async (change: object) => Object.assign(store.record, change),
   };

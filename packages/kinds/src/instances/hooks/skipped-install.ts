@@ -7,7 +7,7 @@ import { formatReference } from "@slipway/objects";
 import { eventsOf, isForUpgrade } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import type { Finding } from "../../record/findings.ts";
-import { phaseOwing, takenIn } from "../../record/hook-record.ts";
+import { foreignUidsIn, phaseOwing } from "../../record/hook-record.ts";
 import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { hasClaims } from "../restore/restored-claims.ts";
@@ -30,7 +30,7 @@ export async function findSkippedInstall(
   if (isEmpty) await store.save({ inherited: { ...inherited, skippedInRun } });
   if (skippedInRun === undefined) return [];
   const owed = [...new Set([...installEvents, ...phase.owed])];
-  const install = store.request === "install" && { phase: phaseOwing(owed, takenIn(store.record)), done: [] };
+  const install = store.request === "install" && { phase: phaseOwing(owed, foreignUidsIn(store.record)), done: [] };
   // While hooks are owed, a skip is meant for one of those.
   if (install || (store.request === "skip" && phase.is === "resting")) {
     await store.save({ inherited: { isSettling: inherited.isSettling }, ...install });

@@ -1,7 +1,7 @@
 import { type JsonPatchOperation, type KubernetesObject, withValueAt } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { object } from "../../../../../tests/support/fake-pass.ts";
-import { pausePatch, resumePatch, withPausedTimeToLive } from "./time-to-live.ts";
+import { pauseTimeToLivePatch, resumeTimeToLivePatch, withPausedTimeToLive } from "./time-to-live.ts";
 
 const job = (seconds?: number) => object("Job/a", { spec: { ttlSecondsAfterFinished: seconds } });
 const withSeconds = (live: KubernetesObject, seconds: number) => ({ ...live, spec: job(seconds).spec });
@@ -20,12 +20,12 @@ test.for<[string, KubernetesObject, number | undefined, number | undefined]>([
   ["a time from admission", job(5), year, 5],
   ["a rendered time and one from admission", withSeconds(withPausedTimeToLive(job(60)), 5), year, 60],
 ])("a hook's Job with %s, before and after its success is recorded", ([, created, before, after]) => {
-  const paused = patched(created, pausePatch(created));
-  const resumed = patched(paused, resumePatch(paused));
+  const paused = patched(created, pauseTimeToLivePatch(created));
+  const resumed = patched(paused, resumeTimeToLivePatch(paused));
   expect([paused.spec, resumed.spec]).toEqual([job(before).spec, job(after).spec]);
   expect(resumed.metadata.annotations ?? {}).toEqual({});
 });
 
 test("a time that a webhook sets back is not lengthened again", () => {
-  expect(pausePatch(withSeconds(patched(job(5), pausePatch(job(5))), 5))).toBeUndefined();
+  expect(pauseTimeToLivePatch(withSeconds(patched(job(5), pauseTimeToLivePatch(job(5))), 5))).toBeUndefined();
 });

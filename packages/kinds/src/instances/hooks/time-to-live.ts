@@ -23,7 +23,7 @@ export function withPausedTimeToLive(body: KubernetesObject): KubernetesObject {
 }
 
 /** The patch for a time that admission has added. It is lengthened, because admission would add a missing one again. */
-export function pausePatch(live: KubernetesObject): readonly JsonPatchOperation[] | undefined {
+export function pauseTimeToLivePatch(live: KubernetesObject): readonly JsonPatchOperation[] | undefined {
   const [seconds, { annotations = {} }] = [timeToLiveOf(live), live.metadata];
   if (seconds === undefined || lengthenedAnnotation in annotations) return undefined;
   return patchOf(live, yearSeconds, {
@@ -33,7 +33,7 @@ export function pausePatch(live: KubernetesObject): readonly JsonPatchOperation[
   });
 }
 
-export function resumePatch(live: KubernetesObject): readonly JsonPatchOperation[] | undefined {
+export function resumeTimeToLivePatch(live: KubernetesObject): readonly JsonPatchOperation[] | undefined {
   const {
     [secondsAnnotation]: seconds = "",
     [lengthenedAnnotation]: _,

@@ -62,7 +62,7 @@ export async function planAdoption(
   let values = decodedDataOf(stored.secret);
 
   for (let count = 0; count < maxRenders; count += 1) {
-    values = { ...values, ...valuesOf(seeds) };
+    values = { ...values, ...valuesOfSeeds(seeds) };
     const known = [...objects.values()].filter((each) => each !== undefined);
     const own = known.filter((each) => isManagedBy(parent, each) && !mayAdopt(each));
     const adopted = known.filter(mayAdopt);
@@ -116,7 +116,7 @@ export async function adoptChildren(context: PassContext): Promise<Findings> {
     if (taken !== undefined)
       return [{ reason: "NotOwned", child: refOf(live), message: `${taken} Choose another name.` }];
   }
-  const secret = await saveSecret(parent, plan.secret, valuesOf(plan.seeds), kind);
+  const secret = await saveSecret(parent, plan.secret, valuesOfSeeds(plan.seeds), kind);
   // Also without seeds: a cache that lacks those of `slipway kinds adopt` would replace the passwords.
   if (secret !== undefined) kind.children.wrote(secret);
   for (const live of marked) await kind.patchChild(refOf(live), adoptionPatch(live, parent), parent.fieldManager);
@@ -133,7 +133,7 @@ function withSources(outcome: ReconcileOutcome, seeds: readonly Seed[]): Reconci
   return { ...outcome, message: `${outcome.message} ${note}` };
 }
 
-export function valuesOf(seeds: readonly Seed[]): Readonly<Record<string, string>> {
+export function valuesOfSeeds(seeds: readonly Seed[]): Readonly<Record<string, string>> {
   return Object.fromEntries(seeds.map(({ key, value }) => [key, value]));
 }
 

@@ -8,7 +8,7 @@ import { kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { controllerManager } from "../../definition/names.ts";
 import { isWantedBy } from "../../record/children.ts";
 import { isManagedBy } from "../../record/owners.ts";
-import type { Written } from "../apply/write-children.ts";
+import type { WrittenChildren } from "../apply/write-children.ts";
 import { resourceNameOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { ancestorsOf } from "../cluster/ancestors.ts";
@@ -39,7 +39,10 @@ export async function takeFromAbove(
 }
 
 /** Whether an instance below `parent` may still take over a child that `parent` has dropped, or has just done so. */
-export async function mayMoveDown(child: KubernetesObject, { plan, readiness, context }: Written): Promise<boolean> {
+export async function mayMoveDown(
+  child: KubernetesObject,
+  { plan, readiness, context }: WrittenChildren,
+): Promise<boolean> {
   const [{ targets }, { parent, kind }] = [plan, context];
   const resource = resourceNameOf(refOf(child), kind.state.kinds);
   const mayCreate = async (some: readonly Target[]): Promise<boolean> => (await createdBelow(some, kind)).has(resource);

@@ -12,12 +12,12 @@ import { isSecretOf } from "../secrets/generated-secret.ts";
 export type OwnerAim = "both" | "instance" | "orphan";
 
 /** Whether some of an instance's objects must outlast the first moment of a foreground deletion. */
-export function holdsChildren(instance: KubernetesObject): boolean {
+export function usesSecondOwner(instance: KubernetesObject): boolean {
   return hasDeleteHooks(instance) || lastOrderOf(instance) > 0;
 }
 
 /** Delete hooks need all objects. Otherwise, Kubernetes may collect the children that go first anyway. */
-export function isHeld(record: ChildRecord | undefined, instance: KubernetesObject): boolean {
+export function needsSecondOwner(record: ChildRecord | undefined, instance: KubernetesObject): boolean {
   return hasDeleteHooks(instance) || (record?.order ?? 0) < lastOrderOf(instance);
 }
 
@@ -37,7 +37,7 @@ export function nextOwners(
   const [owners, isOwned] = [ordinaryOwnersOf(live), isOwnedBy(instance, live)];
   // Kubernetes would keep removing the references to a CRD that is deleted in the foreground.
   const isPossible = aim === "both" && crd.metadata.deletionTimestamp === undefined && !isKept(live);
-  const wantsSecond = isPossible && isHeld(findRecord(instance, live), instance);
+  const wantsSecond = isPossible && needsSecondOwner(findRecord(instance, live), instance);
   if (!hasSecondOwner(live)) {
     // Kubernetes misses a child that a pass writes while the others are being orphaned.
     if (aim === "orphan" && isOwned) return owners.filter(({ uid }) => uid !== instance.metadata.uid);

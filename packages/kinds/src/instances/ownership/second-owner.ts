@@ -16,9 +16,9 @@ import type { Findings } from "../../record/findings.ts";
 import { hasSecondOwner, secondOwnerManagerOf } from "../../record/second-owner.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { isRefusal } from "../cluster/faults.ts";
-import { isDeleted } from "../cluster/spare-orphans.ts";
+import { isInstanceDeleted } from "../cluster/spare-orphans.ts";
 import { ensureAnchor, mayAnchor } from "./anchor.ts";
-import { holdsChildren, nextOwners, type OwnerAim } from "./next-owners.ts";
+import { nextOwners, type OwnerAim, usesSecondOwner } from "./next-owners.ts";
 
 interface Settled {
   /** In their present state. */
@@ -42,7 +42,7 @@ export async function settleSecondOwner(
   if (latest === undefined || kind.failure !== undefined) return [];
   if (latest.metadata.uid !== instance.metadata.uid || latest.metadata.deletionTimestamp) return [];
   const object = record ? { ...latest, status: record } : latest;
-  const aim = holdsChildren(object) ? "both" : "instance";
+  const aim = usesSecondOwner(object) ? "both" : "instance";
   if (aim === "instance" && ![...objects].some(hasSecondOwner)) return [];
   const parent = { ...marks, object };
   const present = kind.children.of(parent);
@@ -51,7 +51,7 @@ export async function settleSecondOwner(
     const writes = present.some((live) => nextOwners(live, aim, parent, kind.state.crd));
     const isOnlyForOrder = aim === "both" && !hasDeleteHooks(object);
     if (isOnlyForOrder && !(writes && (await mayAnchor(instance, kind)))) return [];
-    if (writes && (await isDeleted(instance, kind))) return [];
+    if (writes && (await isInstanceDeleted(instance, kind))) return [];
     return findingsOf((await settleOwners(present, aim, parent, kind)).refusal);
   } catch (error) {
     if (isLostRace(error) || !ApiStatusError.isApiStatusError(error)) throw error;

@@ -2,7 +2,7 @@ import { createTarget } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { object, withMetadata } from "../../../../../tests/support/fake-pass.ts";
-import { entryAfter, withValidProof } from "./applied-values.ts";
+import { entryAfter, withValidFingerprint } from "./applied-values.ts";
 
 const managedFields = [{ manager: "own", apiVersion: "v1", operation: "Apply", fieldsV1: { "f:data": { "f:a": {} } } }];
 const settings = (data: object) => object("ConfigMap/a", { data }, { managedFields });
@@ -17,7 +17,7 @@ test.for<[string, KubernetesObject | undefined, boolean]>([
   ["is gone", undefined, false],
 ])("whether the fingerprint counts for a child that %s", ([, live, counts]) => {
   const entry = entryOf(settings({ a: "1" }), settings({ a: "1" }));
-  expect(withValidProof(entry, live, "own").fingerprint !== undefined).toBe(counts);
+  expect(withValidFingerprint(entry, live, "own").fingerprint !== undefined).toBe(counts);
 });
 
 test.for([

@@ -35,7 +35,11 @@ function valuesAt(value: JsonValue | undefined, fields: FieldTree): JsonValue {
 }
 
 /** The entry without its fingerprint, unless the child still has the recorded values. */
-export function withValidProof(entry: ChildEntry, live: KubernetesObject | undefined, manager: string): ChildEntry {
+export function withValidFingerprint(
+  entry: ChildEntry,
+  live: KubernetesObject | undefined,
+  manager: string,
+): ChildEntry {
   const isValid = live !== undefined && entry.values === digestOfValues(live, manager);
   return isValid ? entry : { ...entry, fingerprint: undefined };
 }

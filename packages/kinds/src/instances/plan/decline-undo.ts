@@ -9,10 +9,10 @@ import type { KindRevisions } from "../../release/stored/revisions.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { appliedRevisionOf } from "../cause/pass-cause.ts";
 import { renderContext } from "../context.ts";
-import { requestFor } from "../render/render-request.ts";
-import { releaseCommand } from "../status/remedies.ts";
+import { renderRequestFor } from "../render/render-request.ts";
+import { unmountCommand } from "../status/remedies.ts";
 import { preparePass } from "../targets.ts";
-import { unwatched } from "../timing.ts";
+import { unwatchedFinding } from "../timing.ts";
 import { weighRender } from "./weigh-render.ts";
 
 export interface DeclinedUndo {
@@ -45,7 +45,7 @@ export async function declineUndo(
   const due = dueReturnOf(instance, assigned);
   if (due === undefined) return undefined;
   const { present, revision } = due;
-  const request = requestFor(instance, revision, kind);
+  const request = renderRequestFor(instance, revision, kind);
   if (request.cached.every((each) => mountsOf(each).length === 0)) return undefined;
   try {
     const context = await renderContext(request, kind, { reader });
@@ -55,9 +55,9 @@ export async function declineUndo(
     if (refused.length === 0) return undefined;
     const facts = {
       claims: listSome([...new Set(refused.map(({ claim }) => claim.name))]),
-      command: releaseCommand(refused),
+      command: unmountCommand(refused),
     };
-    return { revision: present, finding: { reason: "UndoDeclined", ...facts, recheckMs: unwatched.recheckMs } };
+    return { revision: present, finding: { reason: "UndoDeclined", ...facts, recheckMs: unwatchedFinding.recheckMs } };
   } catch (error) {
     // The pass meets the same error and reports it. It checks the mounts too.
     if (SlipwayError.isSlipwayError(error)) return undefined;

@@ -32,7 +32,7 @@ import { faultOf, isRetriedSilently, listingWith } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import type { ChildProblem } from "../status/refusals.ts";
 import { isDueAgain, runsAtEveryUpgrade, withPresentLabels } from "../workloads/job-runs.ts";
-import { examineKeeping, findObstacle } from "./immutable-fields.ts";
+import { examineKeepingLiveValues, findObstacleToReplacing } from "./immutable-fields.ts";
 import { regainsField } from "./pruned-fields.ts";
 import { withKeysOfOthers } from "./selector-keys.ts";
 
@@ -69,14 +69,14 @@ export async function examineChild(target: Target, state: PassState, context: Pa
   const { key, ref } = target;
   const { parent, client, signal } = context;
   const reason = findGiveUpProblem(target.body);
-  if (reason !== undefined) return refused({ is: "refused", target, reason, error: undefined });
+  if (reason !== undefined) return blockedChild({ is: "refused", target, reason, error: undefined });
   try {
     const isUnread = !state.live.has(key) && canCreateOnly(ref) && (await context.wasFree?.(ref));
     if (isUnread) return { ...(await examineOwn(target, state, context)), isUnread };
     const live = state.live.get(key) ?? (await client.get(ref, { signal }));
     if (live !== undefined && !context.mayAdopt?.(live) && isForeignTo(parent, live)) {
       state.live.delete(key);
-      return refused({ is: "foreign", target, live });
+      return blockedChild({ is: "foreign", target, live });
     }
     if (live !== undefined) state.live.set(key, live);
     return await examineOwn(target, state, context);
@@ -85,11 +85,11 @@ export async function examineChild(target: Target, state: PassState, context: Pa
     // The client refuses by itself what fits into no request, such as a name with a slash.
     const isAnswer = ApiStatusError.isApiStatusError(error) || SlipwayError.isSlipwayError(error);
     if (!isAnswer || isRetriedSilently(error) || signal?.aborted) throw error;
-    return refused({ is: "refused", target, error });
+    return blockedChild({ is: "refused", target, error });
   }
 }
 
-export function refused(problem: ChildProblem): ExaminedChild {
+export function blockedChild(problem: ChildProblem): ExaminedChild {
   const change: Change = { action: "blocked", target: problem.target, reason: problem.is, conflicts: [] };
   return { change, problem, drift: [] };
 }
@@ -114,7 +114,7 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
   const isOutdated = recorded?.fingerprint !== undefined && (await regainsField(wanted, present, context));
   const entry = isOutdated ? { ...recorded, fingerprint: undefined } : recorded;
   const { direction, mayKeepValues } = causeOfChild({ target }, context);
-  const change = await (mayKeepValues ? examineKeeping : examine)(wanted, present, entry, {
+  const change = await (mayKeepValues ? examineKeepingLiveValues : examine)(wanted, present, entry, {
     desired: state.desired,
     homeNamespace: state.homeNamespace,
     newNamespaces: state.newNamespaces,
@@ -145,11 +145,11 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
   });
   if (change.action === "blocked") {
     const error = hasStatusCode(lastError, 409) ? undefined : lastError;
-    return refused({ is: "refused", target, reason: change.reason, error });
+    return blockedChild({ is: "refused", target, reason: change.reason, error });
   }
   if (change.action === "recreate") {
-    const obstacle = await findObstacle(change, { ...state, isAdopted }, context);
-    if (obstacle !== undefined) return refused({ is: "irreplaceable", target, change, ...obstacle });
+    const obstacle = await findObstacleToReplacing(change, { ...state, isAdopted }, context);
+    if (obstacle !== undefined) return blockedChild({ is: "irreplaceable", target, change, ...obstacle });
   }
   // Where a webhook turns our value into the one that another manager has set, nothing is set back.
   const isChanged = "differences" in change && (change.differences ?? []).length > 0;

@@ -19,7 +19,7 @@ import type { PreparedPass } from "../targets.ts";
 import { type DropDecision, type DropFacts, decideDropped } from "./prune-rules.ts";
 
 /** A child that is no longer wanted. */
-export interface Dropped extends Pick<DropDecision, "prune" | "sparesData">, PassedClaims {
+export interface DroppedChild extends Pick<DropDecision, "prune" | "sparesData">, PassedClaims {
   readonly ref: ObjectRef;
   readonly live: KubernetesObject;
   /** Whether it stays until the `post-upgrade` hooks have passed, so that an undo still finds it. */
@@ -30,7 +30,7 @@ export interface Dropped extends Pick<DropDecision, "prune" | "sparesData">, Pas
 export async function findDropped(
   { targets, hooks }: PreparedPass,
   context: PassContext,
-): Promise<{ readonly dropped: readonly Dropped[]; readonly tooMany: string | undefined }> {
+): Promise<{ readonly dropped: readonly DroppedChild[]; readonly tooMany: string | undefined }> {
   const { parent, cached, recorded, cause, kind } = context;
   if (isProvisional(context.rendered)) return { dropped: [], tooMany: undefined };
   const wanted = new Set(targets.map(({ key }) => key));
@@ -44,7 +44,7 @@ export async function findDropped(
     .filter((live) => !wanted.has(keyOf(live)) && !isKept(live))
     // Consent to unmount a claim deletes nothing, even if the claim is marked to be pruned.
     .filter((live) => live.kind !== claimKind.kind || !mayUnmount(refOf(live), [...bodies, live], context))
-    .map(async (live): Promise<Dropped> => {
+    .map(async (live): Promise<DroppedChild> => {
       const child = recorded.get(keyOf(live));
       const passed = await findPassedClaims(live, bodies, context);
       const { prune, sparesData } = decideDropped({ ...passed, ...dropFactsOf(live, context), others: "ready" });

@@ -2,7 +2,7 @@ import { createTarget } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { fakePass, mounting, object, ownedBy, type Scene } from "../../../../../tests/support/fake-pass.ts";
-import { findObstacle } from "./immutable-fields.ts";
+import { findObstacleToReplacing } from "./immutable-fields.ts";
 
 const [web, job] = [object("Deployment/web"), object("Job/migrate")];
 const deleting = { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } };
@@ -28,7 +28,7 @@ test.for<[string, KubernetesObject, Scene & { isMarked?: false; isAdopted?: true
   ["that Job after an edit and a changed lookup", job, { cluster, by: ["tenant", "reads"] }, "data"],
 ])("the obstacle to replacing %s", async ([, live, { isMarked = true, isAdopted = false, ...scene }, expected]) => {
   const change = { action: "recreate", target: createTarget(live), live, consented: isMarked };
-  const found = await findObstacle(
+  const found = await findObstacleToReplacing(
     change as never,
     { isAdopted, wanted: [] },
     fakePass({ by: ["revision"], ...scene }),

@@ -27,7 +27,7 @@ import type { PassContext } from "../context.ts";
 import type { Obstacle, Replacement } from "../status/refusals.ts";
 
 /** Examines a child with the live values that it can keep. Whether the others can change is left to the server. */
-export async function examineKeeping(
+export async function examineKeepingLiveValues(
   target: Target,
   live: KubernetesObject | undefined,
   entry: RecordEntry | undefined,
@@ -77,7 +77,7 @@ function isSetByOthers({ path, before, after }: ImmutableDifference, live: Kuber
 }
 
 /** Returns `undefined` if the child may be replaced. A Job's own claims go with it only by a tenant's edit. */
-export async function findObstacle(
+export async function findObstacleToReplacing(
   change: Replacement,
   { isAdopted, wanted }: { readonly isAdopted: boolean; readonly wanted: readonly KubernetesObject[] },
   context: PassContext,

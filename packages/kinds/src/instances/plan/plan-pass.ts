@@ -7,23 +7,23 @@ import { faultOf } from "../cluster/faults.ts";
 import type { Cost } from "../consequences/verdicts.ts";
 import type { PassContext } from "../context.ts";
 import type { ChildProblem, Refusal } from "../status/refusals.ts";
-import { type PreparedPass, prepareIfValid, setOf } from "../targets.ts";
+import { deploySetOf, type PreparedPass, prepareIfValid } from "../targets.ts";
 import { requestValues, type UniqueRequest } from "../unique/request-values.ts";
 import type { Checksums } from "../workloads/config-sources.ts";
 import { followConfig } from "../workloads/follow-config.ts";
 import { findUsedByPods } from "../workloads/pods.ts";
-import { withValidProof } from "./applied-values.ts";
+import { withValidFingerprint } from "./applied-values.ts";
 import {
+  blockedChild,
   type Drift,
   type ExaminedChild,
   examineChild,
   type PassState,
-  refused,
   unlessPostponed,
 } from "./examine-child.ts";
-import { type Dropped, findDropped } from "./find-dropped.ts";
+import { type DroppedChild, findDropped } from "./find-dropped.ts";
 import { keptScalings, withLiveReplicas } from "./keep-replicas.ts";
-import { findRoom } from "./quota-room.ts";
+import { findQuotaRoom } from "./quota-room.ts";
 import { weighRender } from "./weigh-render.ts";
 
 export interface PassPlan extends PreparedPass {
@@ -37,7 +37,7 @@ export interface PassPlan extends PreparedPass {
   readonly followed: ReadonlyMap<ObjectKey, Checksums>;
   /** For the unique values of the wanted children. */
   readonly requests: readonly UniqueRequest[];
-  readonly dropped: readonly Dropped[];
+  readonly dropped: readonly DroppedChild[];
   /** A refused plan has them too. */
   readonly costs: readonly Cost[];
   readonly drift: readonly Drift[];
@@ -69,7 +69,7 @@ export async function planPass(context: PassContext): Promise<PassPlan> {
     entries,
     wanted: targets.map(({ body }) => body),
     desired: new Set(targets.map(({ key }) => key)),
-    homeNamespace: setOf(context).namespace,
+    homeNamespace: deploySetOf(context).namespace,
     newNamespaces: new Set(absentNamespaces.map(({ ref }) => ref.name)),
   };
   const { followed, ...restarting } = await followConfig(targets, live, context);
@@ -95,7 +95,7 @@ export async function planPass(context: PassContext): Promise<PassPlan> {
   for (const child of context.checksCreations ? await excuseSwaps(examined, live, dropped, context) : examined) {
     const own = await requestValues(child.change, live.get(child.change.target.key), child.problem, context);
     requests.push(...own.requests);
-    children.push(own.problem === undefined ? child : refused(own.problem));
+    children.push(own.problem === undefined ? child : blockedChild(own.problem));
   }
   const problems = children.flatMap(({ problem }) => problem ?? []);
   if (refusedCosts.length > 0) {
@@ -116,7 +116,7 @@ export async function planPass(context: PassContext): Promise<PassPlan> {
 async function excuseSwaps(
   children: readonly ExaminedChild[],
   live: PassPlan["live"],
-  dropped: readonly Dropped[],
+  dropped: readonly DroppedChild[],
   context: PassContext,
 ): Promise<readonly ExaminedChild[]> {
   if (children.every(({ problem }) => faultOf(problem?.error) !== "quota")) return children;
@@ -124,7 +124,7 @@ async function excuseSwaps(
   const free = dropped.filter((child) => child.prune !== "AfterNextChange" && !used.has(child.live));
   const missing = children.flatMap(({ change: { target } }) => (live.has(target.key) ? [] : [target.ref]));
   return children.map(({ problem, ...child }) =>
-    problem !== undefined && findRoom(problem, missing, free, context.kind.state.kinds).length > 0
+    problem !== undefined && findQuotaRoom(problem, missing, free, context.kind.state.kinds).length > 0
       ? { change: { action: "create", target: problem.target }, drift: [] }
       : { ...child, ...(problem && { problem }) },
   );
@@ -135,7 +135,7 @@ function entriesOf({ parent, recorded, deleted = [] }: PassContext, live: PassPl
   const completed = new Set(deleted.filter(isCompleteJob).map(({ metadata }) => metadata.uid));
   const entries = new Map<ObjectKey, RecordEntry>();
   for (const [key, child] of recorded) {
-    const entry = withValidProof(toEntry(child), live.get(key), parent.fieldManager);
+    const entry = withValidFingerprint(toEntry(child), live.get(key), parent.fieldManager);
     entries.set(key, entry.jobSpec && completed.has(entry.uid) ? { ...entry, isComplete: true } : entry);
   }
   return entries;

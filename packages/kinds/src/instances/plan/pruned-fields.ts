@@ -8,7 +8,7 @@ import { builtInScope, isJsonObject, type JsonValue, type KubernetesObject, memb
 import type { LiveObjects } from "../../record/children.ts";
 import type { Findings } from "../../record/findings.ts";
 import type { PassContext } from "../context.ts";
-import { unwatched } from "../timing.ts";
+import { unwatchedFinding } from "../timing.ts";
 
 /** Whether an apply would now store a field that the child lacks. Only a child that lacks one costs a dry run. */
 export async function regainsField(
@@ -26,7 +26,7 @@ export async function regainsField(
 
 /** No watch of an instance reports a change to the schema of its child. */
 export function findPrunedFields(targets: readonly Target[], live: LiveObjects): Findings {
-  return targets.some((target) => countPruned(target, live.get(target.key)) > 0) ? [unwatched] : [];
+  return targets.some((target) => countPruned(target, live.get(target.key)) > 0) ? [unwatchedFinding] : [];
 }
 
 function countPruned({ ref, body }: Target, live: KubernetesObject | undefined): number {

@@ -1,6 +1,6 @@
 import { ApiStatusError } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { findRoom } from "./quota-room.ts";
+import { findQuotaRoom } from "./quota-room.ts";
 
 const ref = { group: "", version: "v1", kind: "Service", namespace: "shop", name: "a" };
 const kinds = [{ ...ref, resource: "services" }] as never;
@@ -23,5 +23,5 @@ test.for([
     message,
   });
   const problem = { is: "refused", target: { ref } as never, error } as const;
-  expect(findRoom(problem, Array(missing).fill(ref), Array(dropped).fill({ ref }), kinds)).toHaveLength(room);
+  expect(findQuotaRoom(problem, Array(missing).fill(ref), Array(dropped).fill({ ref }), kinds)).toHaveLength(room);
 });

@@ -7,7 +7,7 @@ import type { ChildProblem } from "../status/refusals.ts";
  * The dropped children whose deletion makes room for a child that a quota refuses. There are none unless the quota counts
  * objects, and all `missing` children of that kind then fit.
  */
-export function findRoom<Dropped extends { readonly ref: ObjectRef }>(
+export function findQuotaRoom<Dropped extends { readonly ref: ObjectRef }>(
   { target, error }: ChildProblem,
   missing: readonly ObjectRef[],
   dropped: readonly Dropped[],

@@ -22,15 +22,15 @@ import {
 } from "../consequences/before-and-after.ts";
 import { listerOf, mayPointAt, mayUnmount } from "../consequences/claims.ts";
 import { findAnyData, findLostData } from "../consequences/find-data.ts";
-import { type Cost, type Verdict, verdictOf } from "../consequences/verdicts.ts";
+import { type Cost, type CostVerdict, verdictOf } from "../consequences/verdicts.ts";
 import type { PassContext } from "../context.ts";
 import { isProvisional } from "../render/extent.ts";
 import { findSecretUse } from "../render/render-instance.ts";
 import type { PreparedPass } from "../targets.ts";
-import { type Dropped, dropFactsOf, examineDropped } from "./find-dropped.ts";
+import { type DroppedChild, dropFactsOf, examineDropped } from "./find-dropped.ts";
 import { isAlreadyKept } from "./keep-replicas.ts";
 
-export interface Weighed {
+export interface RenderCosts {
   /** Outside a preview, only those that a pass has to act on. */
   readonly costs: readonly Cost[];
   /** The wanted mounts of claims that nothing mounts yet. */
@@ -54,8 +54,8 @@ const guarded: ReadonlySet<Consequence["reason"]> = new Set([
 export async function weighRender(
   prepared: PreparedPass,
   context: PassContext,
-  examined?: { readonly changes: readonly Change[]; readonly dropped: readonly Dropped[] },
-): Promise<Weighed> {
+  examined?: { readonly changes: readonly Change[]; readonly dropped: readonly DroppedChild[] },
+): Promise<RenderCosts> {
   const { parent, cause, rendered, preview } = context;
   const { changes = [], dropped = [] } = examined ?? {};
   const before = childrenBefore(prepared, context);
@@ -92,7 +92,7 @@ type Deletion = NonNullable<Comparison["deletions"]>[number] & { readonly isAllo
 
 /** The dropped children that go, and those with data that this change is the first to drop against the rules. */
 async function findDeletions(
-  dropped: readonly Dropped[],
+  dropped: readonly DroppedChild[],
   asker: Asker,
   context: PassContext,
 ): Promise<readonly Deletion[]> {
@@ -141,7 +141,7 @@ interface Facts extends Pick<Comparison, "before" | "claims"> {
   readonly asker: Asker;
 }
 
-function judge(consequence: Consequence, facts: Facts, context: PassContext): Verdict {
+function judge(consequence: Consequence, facts: Facts, context: PassContext): CostVerdict {
   const { prepared, before, deletions, claims, asker } = facts;
   const { reason, ref } = consequence;
   const key = formatObjectKey(ref);

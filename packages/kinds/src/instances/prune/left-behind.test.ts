@@ -18,7 +18,7 @@ test.for<[string, Scene, string[]]>([
   ],
   [
     "a child that only looks dropped while a kind is not served",
-    { records: [recordOf(service, { prune: "WhenReady" })], definition, rendered: { unserved: "a" } },
+    { records: [recordOf(service, { prune: "WhenReady" })], definition, rendered: { missingKind: "a" } },
     [],
   ],
   ["a child whose resource has left creates", { records: [recordOf(service)] }, ["Unreachable"]],
@@ -26,7 +26,7 @@ test.for<[string, Scene, string[]]>([
   ["that child while a value is missing", { records: [recordOf(service)], rendered: { extent: "unfinished" } }, []],
   ["that child after another revision", { records: left, by: ["revision"] }, ["Unreachable"]],
   ["that child after the next edit", { records: left, by: ["tenant"] }, ["Unreachable"]],
-  ["one that an earlier release has left, after the next edit", { records: leftEarlier, by: ["tenant"] }, []],
+  ["one that an earlier version has left, after the next edit", { records: leftEarlier, by: ["tenant"] }, []],
   ["a Namespace without a quota", { cached: [namespace] }, []],
   ["a Namespace that would outlive its quota", { cached: [namespace, quota] }, ["NamespaceOutlives"]],
   [

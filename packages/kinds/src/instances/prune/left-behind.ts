@@ -11,7 +11,7 @@ import { resourceName, resourceOf } from "../cache/resources.ts";
 import { isByRevision } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
 import { isProvisional } from "../render/extent.ts";
-import { unwatched } from "../timing.ts";
+import { unwatchedFinding } from "../timing.ts";
 
 /**
  * The recorded children whose resource has left `creates`. The kind can neither see nor delete them, so they stay in the
@@ -66,9 +66,9 @@ export function findLeftBehind(children: ChildRecords, context: PassContext): Fi
     const [child, { prune, isLeftBehind, holdsData = "", mayHoldData = "" }] = [refOfChild(record), record];
     if (isLeftBehind) findings.push({ reason: "Unreachable", child });
     // While a kind is not served, the children that depend on it look dropped.
-    if (isLeftBehind || prune === undefined || rendered.unserved !== undefined) continue;
+    if (isLeftBehind || prune === undefined || rendered.missingKind !== undefined) continue;
     findings.push({ reason: "Unwanted", child, holdsData, mayHoldData });
-    if (prune !== "AfterNextChange" && holdsData === "") findings.push(unwatched);
+    if (prune !== "AfterNextChange" && holdsData === "") findings.push(unwatchedFinding);
   }
   const objects = objectsIfNamespaces(context);
   const namespaces = objects.filter(isKeptNamespace).map(refOf);

@@ -17,13 +17,13 @@ import { instanceLabel } from "../../definition/names.ts";
 import type { ChildRecords } from "../../record/children.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
 import { isManagedBy } from "../../record/owners.ts";
-import type { Written } from "../apply/write-children.ts";
+import type { WrittenChildren } from "../apply/write-children.ts";
 import { claimKind } from "../cache/resources.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import { listerOf } from "../consequences/claims.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { lastingFindingsOf } from "../status/store-findings.ts";
-import { unwatched } from "../timing.ts";
+import { unwatchedFinding } from "../timing.ts";
 
 /** The names of a StatefulSet's claims without their ordinals, if it has any. */
 export function claimStemsOf(set: KubernetesObject): readonly string[] | undefined {
@@ -52,7 +52,7 @@ export function leftClaimsAmong(objects: readonly KubernetesObject[], plan: Pass
     .flatMap(([key, child]) => (used.has(key) || isMade(child) ? [] : { reason: "ClaimLeftBehind", child }));
 }
 
-export async function findLeftClaims(written: Written, children: ChildRecords): Promise<Findings> {
+export async function findLeftClaims(written: WrittenChildren, children: ChildRecords): Promise<Findings> {
   const { parent, cause } = written.context;
   const known = lastingFindingsOf(parent.object);
   if (!cause.isWholeRender) return known;
@@ -61,7 +61,7 @@ export async function findLeftClaims(written: Written, children: ChildRecords): 
 }
 
 /** A claim that has lost its mount is named until it is gone or a server mounts it again, even if it is rendered or a tenant's own. */
-async function findUnmountedClaims(known: Findings, left: Findings, written: Written): Promise<Findings> {
+async function findUnmountedClaims(known: Findings, left: Findings, written: WrittenChildren): Promise<Findings> {
   const { plan, problems, context } = written;
   const lost = plan.costs
     .flatMap((each) => (each.reason === "ClaimUnmounted" ? each.mount : []))
@@ -80,7 +80,7 @@ async function findUnmountedClaims(known: Findings, left: Findings, written: Wri
   const refs = [...open.values()].map(({ child }) => child);
   const existing = await readClaims(refs, listerOf(context));
   const findings = [...open].flatMap(([key, finding]) => (existing.has(key) ? finding : []));
-  return findings.length > 0 ? [...findings, unwatched] : [];
+  return findings.length > 0 ? [...findings, unwatchedFinding] : [];
 }
 
 function findingOfUnmount({ claim, isServed }: Mount): Finding {
@@ -88,7 +88,11 @@ function findingOfUnmount({ claim, isServed }: Mount): Finding {
 }
 
 /** The claims of a StatefulSet are in no cache, so they are listed once it has gone, and then for as long as one is left. */
-async function findUnwanted(known: Findings, children: ChildRecords, { plan, context }: Written): Promise<Findings> {
+async function findUnwanted(
+  known: Findings,
+  children: ChildRecords,
+  { plan, context }: WrittenChildren,
+): Promise<Findings> {
   const { parent, cached, recorded, reader, signal } = context;
   const gone = [...recorded].filter(([key]) => !children.has(key));
   const sought = [
@@ -110,5 +114,5 @@ async function findUnwanted(known: Findings, children: ChildRecords, { plan, con
     listed.push(...unlabelled.filter(({ metadata }) => some.some(({ stem }) => stem === stemOf(metadata.name))));
   }
   const findings = leftClaimsAmong([...cached.filter((each) => isManagedBy(parent, each)), ...listed], plan);
-  return listed.length > 0 ? [...findings, unwatched] : findings;
+  return listed.length > 0 ? [...findings, unwatchedFinding] : findings;
 }

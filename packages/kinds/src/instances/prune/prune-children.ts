@@ -4,17 +4,17 @@ import { formatObjectKey, type KubeClient, type ObjectKey } from "@slipway/objec
 import { actionRecordOf } from "../../record/action-record.ts";
 import { type ChildRecords, toChild } from "../../record/children.ts";
 import { runOf } from "../../record/hook-run.ts";
-import type { Judged } from "../apply/await-children.ts";
+import type { JudgedChildren } from "../apply/await-children.ts";
 import { isIngressOrRoute } from "../apply/new-routes.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import { mayMoveDown } from "../ownership/hand-down.ts";
-import { type Dropped, dropFactsOf, examineDropped } from "../plan/find-dropped.ts";
+import { type DroppedChild, dropFactsOf, examineDropped } from "../plan/find-dropped.ts";
 import { type DropFacts, decideDropped, hadDependents, mayLoseData } from "../plan/prune-rules.ts";
-import { findRoom } from "../plan/quota-room.ts";
+import { findQuotaRoom } from "../plan/quota-room.ts";
 import { isProvisional } from "../render/extent.ts";
 import { faultAmong } from "../status/refusals.ts";
-import { setOf } from "../targets.ts";
+import { deploySetOf } from "../targets.ts";
 import { findUsedByPods } from "../workloads/pods.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
 import { claimStemsOf } from "./left-claims.ts";
@@ -25,7 +25,11 @@ import { removeInOrder } from "./remove-in-order.ts";
  *
  * @param owesHooks whether a `post-upgrade` hook has yet to pass
  */
-export async function pruneChildren(judged: Judged, records: ChildRecords, owesHooks: boolean): Promise<ChildRecords> {
+export async function pruneChildren(
+  judged: JudgedChildren,
+  records: ChildRecords,
+  owesHooks: boolean,
+): Promise<ChildRecords> {
   const [{ plan, context }, children] = [judged, new Map(records)];
   const { recorded, cause } = context;
   if (isProvisional(context.rendered)) {
@@ -75,22 +79,22 @@ export async function pruneChildren(judged: Judged, records: ChildRecords, owesH
   return removeInOrder(free, room, children, judged);
 }
 
-function stateOfWanted({ readiness, problems, waitingFor }: Judged): DropFacts["others"] {
+function stateOfWanted({ readiness, problems, waitingFor }: JudgedChildren): DropFacts["others"] {
   if (readiness.hasLostReport) return "unreported";
   if (problems.length > 0) return faultAmong(problems) === "quota" ? "over quota" : "refused";
   return waitingFor === undefined ? "ready" : "waiting";
 }
 
 /** The dropped children whose deletion lets the refused ones fit into their quota. */
-function roomFor({ plan, problems, context }: Judged): readonly Dropped[] {
+function roomFor({ plan, problems, context }: JudgedChildren): readonly DroppedChild[] {
   if (faultAmong(problems) !== "quota") return [];
   const due = plan.dropped.filter(({ prune }) => prune !== "AfterNextChange");
   const missing = problems.map(({ target }) => target.ref);
-  return problems.flatMap((problem) => findRoom(problem, missing, due, context.kind.state.kinds));
+  return problems.flatMap((problem) => findQuotaRoom(problem, missing, due, context.kind.state.kinds));
 }
 
 /** Whether a wanted child may still take the dropped one over, or waits for it to finish. */
-async function isStillNeeded({ live: child, heir }: Dropped, judged: Judged): Promise<boolean> {
+async function isStillNeeded({ live: child, heir }: DroppedChild, judged: JudgedChildren): Promise<boolean> {
   const { context } = judged;
   if (heir !== undefined && !judged.live.has(heir) && judged.problems.length === 0) return true;
   if (judged.awaitsHook || [...judged.predecessors.values()].flat().some(({ live }) => live === child)) return true;
@@ -105,7 +109,10 @@ async function isStillNeeded({ live: child, heir }: Dropped, judged: Judged): Pr
 }
 
 /** Checks in the cluster that no running pod uses the children, and that none has been protected or contains others' objects. */
-async function confirmUnused(due: readonly Dropped[], { plan, context }: Judged): Promise<readonly Removal[]> {
+async function confirmUnused(
+  due: readonly DroppedChild[],
+  { plan, context }: JudgedChildren,
+): Promise<readonly Removal[]> {
   if (due.length === 0) return [];
   const { parent, rendered, kind, client, signal, concurrency } = context;
   const used = await findUsedByPods(due, context);
@@ -113,7 +120,7 @@ async function confirmUnused(due: readonly Dropped[], { plan, context }: Judged)
   const free = (await mapBounded(unused, concurrency, (child) => readAgain(child, context))).flat();
   return judgeRemovals(free, {
     kinds: kind.state.kinds,
-    set: setOf(context),
+    set: deploySetOf(context),
     manager: parent.fieldManager,
     desired: new Map(plan.targets.map(({ key, ref }) => [key, ref])),
     isDeletion: false,
@@ -142,7 +149,7 @@ function listingVisible({ client, reader }: PassContext): KubeClient {
 }
 
 /** Returns the child as it is now, or nothing if somebody has protected it since the cache saw it. */
-async function readAgain(child: Dropped, { client, signal }: PassContext): Promise<readonly Dropped[]> {
+async function readAgain(child: DroppedChild, { client, signal }: PassContext): Promise<readonly DroppedChild[]> {
   const live = await client.get(child.ref, { signal });
   if (live === undefined || live.metadata.uid !== child.live.metadata.uid) return [child]; // its delete finds it gone
   return isKept(live) || (hasPruneConsent(child.live) && !hasPruneConsent(live)) ? [] : [{ ...child, live }];

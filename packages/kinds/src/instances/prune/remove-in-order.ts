@@ -4,11 +4,11 @@ import { refOf } from "@slipway/objects/cluster";
 import { isCustom, keyOf, podTemplatePath } from "@slipway/objects/facts";
 import type { ChildRecords } from "../../record/children.ts";
 import { isManagedBy } from "../../record/owners.ts";
-import type { Judged } from "../apply/await-children.ts";
+import type { JudgedChildren } from "../apply/await-children.ts";
 import { announceDeletion } from "../cluster/announce-data.ts";
 import { findLostData } from "../consequences/find-data.ts";
 import type { PassContext } from "../context.ts";
-import type { Dropped } from "../plan/find-dropped.ts";
+import type { DroppedChild } from "../plan/find-dropped.ts";
 import { dependentIdOf, dependentsOf, goingBefore } from "./prune-order.ts";
 
 /**
@@ -18,9 +18,9 @@ import { dependentIdOf, dependentsOf, goingBefore } from "./prune-order.ts";
  */
 export async function removeInOrder(
   free: ReadonlyMap<ObjectKey, string>,
-  room: readonly Dropped[],
+  room: readonly DroppedChild[],
   records: ChildRecords,
-  judged: Judged,
+  judged: JudgedChildren,
 ): Promise<ChildRecords> {
   const { plan, context } = judged;
   const { recorded } = context;
@@ -33,7 +33,7 @@ export async function removeInOrder(
   const isNeeded = (live: KubernetesObject): boolean =>
     free.has(keyOf(live)) && !urgent.includes(live) && dependentsOf(keyOf(live), staying, recorded).length > 0;
   const going = unwanted.filter((live) => !staying.includes(live) && !isNeeded(live));
-  const deleted = await deleteInTurn(free, going, context);
+  const deleted = await deleteDependentsFirst(free, going, context);
   for (const live of deleted.keys()) children.delete(keyOf(live));
   for (const [key, child] of children) {
     const candidates = urgent.some((live) => keyOf(live) === key) ? going : unwanted;
@@ -44,7 +44,7 @@ export async function removeInOrder(
 }
 
 /** The children that are no longer rendered, and are being deleted. */
-function findTerminating({ plan, context: { cached, parent } }: Judged): readonly KubernetesObject[] {
+function findTerminating({ plan, context: { cached, parent } }: JudgedChildren): readonly KubernetesObject[] {
   return cached
     .filter((live) => live.metadata.deletionTimestamp !== undefined && isManagedBy(parent, live))
     .filter((live) => ![...plan.targets, ...plan.hooks].some(({ key }) => key === keyOf(live)));
@@ -55,7 +55,7 @@ function findTerminating({ plan, context: { cached, parent } }: Judged): readonl
  *
  * @param reasons why each child goes
  */
-async function deleteInTurn(
+async function deleteDependentsFirst(
   reasons: ReadonlyMap<ObjectKey, string>,
   going: readonly KubernetesObject[],
   { recorded, parent, kind, client, signal }: PassContext,

@@ -3,7 +3,7 @@ import type { Revision } from "../../definition/revision.ts";
 import { droppedRights } from "../../definition/rights.ts";
 import { describeChild, findForbidden } from "../../render/forbidden-child.ts";
 import { RightsDropped } from "../../render/render-failure.ts";
-import type { Resolved } from "../../render/resolver.ts";
+import type { ResolvedRender } from "../../render/resolver.ts";
 import { resourceName, resourceNameOf, resourceOf } from "../cache/resources.ts";
 import type { KindState } from "../cache/running-kind.ts";
 
@@ -11,7 +11,7 @@ type Permission =
   | { readonly is: "allowed" }
   | { readonly is: "refused"; readonly message: string }
   /** It is declared, but its CRD is not installed yet. */
-  | { readonly is: "unserved"; readonly message: string };
+  | { readonly is: "not served"; readonly message: string };
 
 /** What brings the kinds of well-known API groups. */
 const installers = new Map([
@@ -24,8 +24,8 @@ const installers = new Map([
 ]);
 
 /** @throws {RightsDropped} if a render needs entries of `creates` that its revision had. Generated values are saved in a Secret. */
-export function refuseDropped(
-  { children, generated }: Resolved,
+export function refuseDroppedRights(
+  { children, generated }: ResolvedRender,
   { rights }: Revision,
   { definition, kinds }: KindState,
 ): void {
@@ -50,7 +50,7 @@ export function judgeChild(child: Compiled, namespace: string, { definition, kin
     const remedy = "Correct apiVersion and kind, or add its resource to creates.";
     return bounds.creates.some(isAwaited)
       ? {
-          is: "unserved",
+          is: "not served",
           message: `${describeChild(child)}: the cluster does not serve ${kind}.${group} yet. Install ${installers.get(group) ?? "its CRD and its operator, or publish its kind if that is not under way"}`,
         }
       : { is: "refused", message: `${describeChild(child)}: the cluster has no such kind. ${remedy}` };

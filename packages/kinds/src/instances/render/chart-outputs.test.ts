@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { object, parent } from "../../../../../tests/support/fake-pass.ts";
-import { emptyRecord, phaseOwing } from "../../record/hook-record.ts";
+import { emptyHookRecord, phaseOwing } from "../../record/hook-record.ts";
 import { formatHooks } from "../../record/stored-hooks.ts";
 import { compareOutputs } from "./chart-outputs.ts";
 
-const record = { ...emptyRecord, phase: phaseOwing(["post-upgrade"]) };
+const record = { ...emptyHookRecord, phase: phaseOwing(["post-upgrade"]) };
 
 test.for<[string, string, object, boolean]>([
   ["helm gives the same", "a=1", {}, false],

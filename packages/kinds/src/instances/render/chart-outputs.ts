@@ -6,7 +6,7 @@
 import { type KubernetesObject, objectAt, textAt } from "@slipway/objects";
 import type { Revision } from "../../definition/revision.ts";
 import { storedHooksOf } from "../../record/stored-hooks.ts";
-import type { Fetched } from "../../render/resolver.ts";
+import type { FetchedRead } from "../../render/resolver.ts";
 
 export interface ChartOutputs {
   /** For `status.reconciled.charts`: `INPUT=OUTPUT` for each chart, separated by spaces. */
@@ -30,7 +30,7 @@ export function appliedOutputs(instance: KubernetesObject, revision: Revision): 
  * or upgrade whose hooks are unfinished, because a postponed pass runs none.
  */
 export function compareOutputs(
-  fetched: readonly Fetched[],
+  fetched: readonly FetchedRead[],
   instance: KubernetesObject,
   revision: Revision,
 ): ChartOutputs | undefined {

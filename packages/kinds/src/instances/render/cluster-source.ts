@@ -17,10 +17,10 @@ export function clusterSource({ client, kinds, signal, onRead }: ClusterAccess):
   return {
     scopeOf(name) {
       const resource = served(name);
-      return resource === undefined ? "unserved" : resource.namespaced ? "Namespaced" : "Cluster";
+      return resource === undefined ? "not served" : resource.namespaced ? "Namespaced" : "Cluster";
     },
     async find({ lookup, namespace, selector }, onBytes) {
-      const { group, version, kind } = served(lookup.resource) as ApiResource; // no selection is made of an unserved one
+      const { group, version, kind } = served(lookup.resource) as ApiResource; // only a served resource is selected
       const ref = { group, version, kind, namespace, name: lookup.name };
       onRead?.(ref, selector);
       if (selector === undefined) return [(await client.get(ref, { signal })) ?? []].flat();

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { extentOf, isProvisional, listsAll } from "./extent.ts";
+import { extentOf, isProvisional, listsAllChildren } from "./extent.ts";
 
 test.for([
   [{}, { listsAll: true, runsHooks: true }],
@@ -12,5 +12,5 @@ test.for([
   ],
 ] as const)("a render with %o: %o", ([gaps, expected]) => {
   const extent = extentOf({ lacksValue: false, lacksKind: false, isPostponed: false, ...gaps });
-  expect({ listsAll: listsAll({ extent }), runsHooks: !isProvisional({ extent }) }).toEqual(expected);
+  expect({ listsAll: listsAllChildren({ extent }), runsHooks: !isProvisional({ extent }) }).toEqual(expected);
 });

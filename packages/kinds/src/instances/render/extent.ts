@@ -5,19 +5,19 @@
  * - `served`: it lacks the children whose kinds the cluster does not serve yet.
  * - `unfinished`: it has stopped at a `need`, or is both postponed and lacks a kind.
  */
-export type Extent = "whole" | "postponed" | "served" | "unfinished";
+export type RenderExtent = "whole" | "postponed" | "served" | "unfinished";
 
-export function extentOf(gaps: Readonly<Record<"lacksValue" | "lacksKind" | "isPostponed", boolean>>): Extent {
+export function extentOf(gaps: Readonly<Record<"lacksValue" | "lacksKind" | "isPostponed", boolean>>): RenderExtent {
   if (gaps.lacksValue || (gaps.lacksKind && gaps.isPostponed)) return "unfinished";
   return gaps.lacksKind ? "served" : gaps.isPostponed ? "postponed" : "whole";
 }
 
 /** Whether a child or an action that the render lacks is no longer wanted. */
-export function listsAll({ extent }: { readonly extent: Extent }): boolean {
+export function listsAllChildren({ extent }: { readonly extent: RenderExtent }): boolean {
   return extent === "whole" || extent === "postponed";
 }
 
 /** The children of a provisional render are written, but no hook runs for it and the other children keep their records. */
-export function isProvisional({ extent }: { readonly extent: Extent }): boolean {
+export function isProvisional({ extent }: { readonly extent: RenderExtent }): boolean {
   return extent === "postponed" || extent === "unfinished";
 }

@@ -10,5 +10,5 @@ export function mapTexts(value: JsonValue | undefined, change: (text: string) =>
   if (typeof value === "string") return change(value);
   if (isJsonArray(value)) return value.map((item) => mapTexts(item, change) ?? null);
   if (!isJsonObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, mapTexts(member, change)]));
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, mapTexts(field, change)]));
 }

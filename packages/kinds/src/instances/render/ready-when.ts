@@ -7,7 +7,7 @@ import type { KindCode } from "../../definition/kind-definition.ts";
 import type { Verdict } from "../../guest/protocol.ts";
 
 /** Turns what `readyWhen` has said into a rule. A verdict is valid only for the version of the child that it is about. */
-export function ruleFrom(
+export function readyWhenRuleOf(
   verdicts: readonly Verdict[],
   child: KubernetesObject,
   secrets: SecretValues,

@@ -19,7 +19,7 @@ import { type ReconcileOutcome, reconciling, stalled } from "../../definition/ou
 import type { Right } from "../../definition/rights.ts";
 import { recordedChildren } from "../../record/children.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
-import { argumentsFor } from "../../record/kubectl-arguments.ts";
+import { kubectlArgumentsFor } from "../../record/kubectl-arguments.ts";
 import { isManagedBy } from "../../record/owners.ts";
 import { publicNamesOf } from "../../render/chart-read.ts";
 import { metadataForRender } from "../../render/instance-metadata.ts";
@@ -28,22 +28,22 @@ import { bytesRead, type ReadRecord } from "../../render/read-record.ts";
 import type { KnownState } from "../../render/read-sorts.ts";
 import { RenderFailure, RightsDropped } from "../../render/render-failure.ts";
 import {
-  findChanged,
-  type Resolved,
+  findChangedReads,
+  type ResolvedRender,
   type ResolverOptions,
   resolveRender,
   withoutManagedFields,
 } from "../../render/resolver.ts";
-import { findLeak } from "../../render/status-leak.ts";
+import { findStatusLeak } from "../../render/status-leak.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { isSecretOf, notedSecretOf, readSecret, secretRefOf, secretWith } from "../secrets/generated-secret.ts";
 import { type ActionMark, takeActionMarks } from "./action-marks.ts";
-import { judgeChild, refuseDropped } from "./allowed-children.ts";
+import { judgeChild, refuseDroppedRights } from "./allowed-children.ts";
 import type { AppliedReads, ChangedReads } from "./applied-reads.ts";
 import { appliedOutputs, type ChartOutputs, compareOutputs } from "./chart-outputs.ts";
 import { clusterSource } from "./cluster-source.ts";
-import { type Extent, extentOf, listsAll } from "./extent.ts";
-import { ruleFrom } from "./ready-when.ts";
+import { extentOf, listsAllChildren, type RenderExtent } from "./extent.ts";
+import { readyWhenRuleOf } from "./ready-when.ts";
 import type { RenderRequest } from "./render-request.ts";
 import { capabilitiesFor } from "./revision-capabilities.ts";
 import { findUnlisted } from "./unlisted-children.ts";
@@ -51,11 +51,11 @@ import { findUnlisted } from "./unlisted-children.ts";
 export interface Rendered {
   /** Without those that cannot be applied before a CRD is installed. */
   readonly children: readonly Compiled[];
-  readonly extent: Extent;
+  readonly extent: RenderExtent;
   /** Present if the render has actions. */
   readonly actionMarks?: readonly ActionMark[] | undefined;
   /** Names the first child whose kind is not served yet. */
-  readonly unserved: string | undefined;
+  readonly missingKind: string | undefined;
   /** The author's fields, as the server will store them. */
   readonly status: JsonObject;
   readonly secret: KubernetesObject | undefined;
@@ -116,7 +116,7 @@ export function findSecretUse(
 ): Promise<"unasked" | "ignored" | "derived"> {
   const values = decodedDataOf(request.rendered.secret);
   const { [entry]: _, ...others } = values;
-  const contentOf = ({ children }: Resolved): JsonValue => children.map(({ value }) => value.toJSON());
+  const contentOf = ({ children }: ResolvedRender): JsonValue => children.map(({ value }) => value.toJSON());
   return withResolver({ ...request, onRead: undefined }, kind.state.definition.spec, kind, async (options) => {
     const given = await resolveRender(options, values);
     const other = await resolveRender(options, { ...others, ...given.generated }, given.fetched);
@@ -158,7 +158,7 @@ async function withResolver<Result>(
   if (typeof spec === "string") throw new RenderFailure("RenderFailed", spec);
   const publicNames = publicNamesOf(kind.state.definition.spec, name);
   const emptyKeyCommand = request.isLive
-    ? remedy("EmptySecretKey", argumentsFor(secretWith(parent, {})), `'{"data":{"{key}":""}}'`)
+    ? remedy("EmptySecretKey", kubectlArgumentsFor(secretWith(parent, {})), `'{"data":{"{key}":""}}'`)
     : undefined;
   const input = { name, uid, spec, publicNames, emptyKeyCommand, ...knownStateOf(request) };
   const source = clusterSource({ client, kinds: kind.state.kinds, signal, onRead });
@@ -187,7 +187,7 @@ async function render(
   const { parent, cached, secrets, applied } = request;
   let secret = cached.find((object) => isSecretOf(parent, object));
   let result = await resolveRender(options, decodedDataOf(secret));
-  refuseDropped(result, request.revision, kind.state);
+  refuseDroppedRights(result, request.revision, kind.state);
 
   // New values are made only for what the cluster itself lacks, whatever the cache says.
   if (Object.keys(result.generated).length > 0) {
@@ -206,35 +206,35 @@ async function render(
     ([first]) => first.message,
   );
   if (firsts.length > 0) return stalled("NotAllowed", listSome(firsts, " ", 20));
-  const leak = findLeak(result.status, secrets);
+  const leak = findStatusLeak(result.status, secrets);
   if (leak !== undefined) return stalled("RenderFailed", leak);
   const status = result.needs !== undefined ? {} : checkStatus(result.status, request, kind);
   if (typeof status === "string") return stalled("RenderFailed", `render returned an invalid status: ${status}`);
 
   const { generated, reads, needs, verdicts } = result;
-  const unserved = permissions.filter((each) => each.is === "unserved");
+  const notServed = permissions.filter((each) => each.is === "not served");
   const changed =
-    applied && new Set([...(applied.changed ?? []), ...(await findChanged(applied.reads, result, options))]);
-  const served = withoutDependents(result.children, new Set(unserved.map(({ child }) => child)));
+    applied && new Set([...(applied.changed ?? []), ...(await findChangedReads(applied.reads, result, options))]);
+  const served = withoutDependents(result.children, new Set(notServed.map(({ child }) => child)));
   const charts = compareOutputs(result.fetched, parent.object, request.revision);
   const isPostponed = charts?.isPostponed === true;
-  const extent = extentOf({ lacksValue: needs !== undefined, lacksKind: unserved.length > 0, isPostponed });
+  const extent = extentOf({ lacksValue: needs !== undefined, lacksKind: notServed.length > 0, isPostponed });
   return {
     ...(await takeActionMarks(served, cached, kind)),
     extent,
-    unserved: unserved[0]?.message,
+    missingKind: notServed[0]?.message,
     status,
     secret,
     generated,
     reads,
     changed,
-    unlisted: listsAll({ extent })
+    unlisted: listsAllChildren({ extent })
       ? await findUnlisted({ ...request, changed }, result, options, kind.recentLists)
       : undefined,
     needs: needs && secrets.mask(needs),
     charts,
     isEarlyBundle: result.isEarlyBundle,
-    ruleOf: verdicts && ((child) => ruleFrom(verdicts, child, secrets)),
+    ruleOf: verdicts && ((child) => readyWhenRuleOf(verdicts, child, secrets)),
   };
 }
 
@@ -260,7 +260,7 @@ function withoutDependents(children: readonly Compiled[], absent: Set<Compiled>)
 /** Finds the reasons why a render stands for only a part of the children. */
 export function findUnrendered({ rendered }: { readonly rendered: Rendered }): Findings {
   const findings: Finding[] = rendered.charts?.isPostponed ? [{ reason: "ChartPostponed" }] : [];
-  if (rendered.unserved !== undefined) findings.push({ reason: "KindNotServed", message: rendered.unserved });
+  if (rendered.missingKind !== undefined) findings.push({ reason: "KindNotServed", message: rendered.missingKind });
   if (rendered.needs !== undefined) findings.push({ reason: "ValueNeeded", message: rendered.needs });
   return findings;
 }

@@ -23,7 +23,7 @@ export interface RenderRequest {
 }
 
 /** A render from the cache that is compared with no earlier one, and watches nothing. */
-export function requestFor(instance: KubernetesObject, revision: Revision, kind: RunningKind): RenderRequest {
+export function renderRequestFor(instance: KubernetesObject, revision: Revision, kind: RunningKind): RenderRequest {
   const parent = parentOf(instance, kind.name);
   return { parent, revision, secrets: new SecretValues(), cached: kind.children.of(parent) };
 }

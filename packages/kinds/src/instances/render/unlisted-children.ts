@@ -7,7 +7,7 @@ import { isWantedBy } from "../../record/children.ts";
 import { metadataForRender } from "../../render/instance-metadata.ts";
 import type { ReadRecord } from "../../render/read-record.ts";
 import { RenderFailure } from "../../render/render-failure.ts";
-import { type Resolved, type ResolverOptions, resolveRender } from "../../render/resolver.ts";
+import { type ResolvedRender, type ResolverOptions, resolveRender } from "../../render/resolver.ts";
 import type { RecentLists } from "../cache/recent-lists.ts";
 import type { AppliedReads, ChangedReads } from "./applied-reads.ts";
 import type { RenderRequest } from "./render-request.ts";
@@ -19,7 +19,7 @@ interface Comparison extends RenderRequest {
 /** Returns the uids of those children. If more than lists has changed, a render with the earlier lists tells which they are. */
 export async function findUnlisted(
   comparison: Comparison,
-  { children, reads, fetched, known }: Resolved,
+  { children, reads, fetched, known }: ResolvedRender,
   options: ResolverOptions,
   recent: RecentLists,
 ): Promise<AppliedReads["unlisted"]> {

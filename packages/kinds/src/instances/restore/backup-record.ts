@@ -27,7 +27,7 @@ import { isTooLarge } from "../conditions.ts";
 import { mapTexts } from "../render/mask-object.ts";
 import type { Rendered } from "../render/render-instance.ts";
 import { withChecksumIn } from "./config-checksums.ts";
-import { withNested } from "./nested-records.ts";
+import { withNestedRecords } from "./nested-records.ts";
 
 /**
  * Copies what a restore needs from a status into the instance's annotation. Returns the instance.
@@ -35,7 +35,7 @@ import { withNested } from "./nested-records.ts";
  * @param status the one that is about to be written
  * @param restored a record to keep. It gains only the Jobs that have completed since the restore.
  */
-export async function saveRecord(
+export async function saveBackupRecord(
   instance: KubernetesObject,
   status: JsonValue | undefined,
   kind: RunningKind,
@@ -53,7 +53,7 @@ export async function saveRecord(
   );
   const record = restored
     ? withCompleted(restored, children, instance)
-    : { uid, namespace, name, children: withNested(children, instance, kind) };
+    : { uid, namespace, name, children: withNestedRecords(children, instance, kind) };
   if (record === restored) return instance;
   const writer = new InstanceWriter(instance, kind);
   try {
@@ -72,16 +72,16 @@ function withCompleted(
   children: readonly RecordedChild[],
   instance: KubernetesObject,
 ): InstanceRecord {
-  const known = new Map(record.children.map((child) => [placeOf(instance, child), child]));
+  const known = new Map(record.children.map((child) => [placeOfChild(instance, child), child]));
   const completed = children.filter(
-    (child) => child.completedSpec && child.completedSpec !== known.get(placeOf(instance, child))?.completedSpec,
+    (child) => child.completedSpec && child.completedSpec !== known.get(placeOfChild(instance, child))?.completedSpec,
   );
-  for (const child of completed) known.set(placeOf(instance, child), child);
+  for (const child of completed) known.set(placeOfChild(instance, child), child);
   return completed.length === 0 ? record : { ...record, children: [...known.values()] };
 }
 
 /** Identifies a child of one instance, whichever version and namespace the backup had. */
-export function placeOf(instance: KubernetesObject, child: JsonValue | undefined): string {
+export function placeOfChild(instance: KubernetesObject, child: JsonValue | undefined): string {
   const metadata = isJsonObject(child) && isJsonObject(child.metadata) ? child.metadata : child;
   const namespace = instance.metadata.namespace ?? textAt(metadata, "namespace");
   return [groupOf(textAt(child, "apiVersion")), textAt(child, "kind"), namespace, textAt(metadata, "name")].join("/");
@@ -92,19 +92,19 @@ export function restoredChildren(instance: KubernetesObject, rendered: Rendered,
   const { kinds } = kind.state;
   const record = restoredRecordOf(instance);
   if (record === undefined) return [];
-  const known = new Set(objectsAt(instance, "status", "children").map((child) => placeOf(instance, child)));
+  const known = new Set(objectsAt(instance, "status", "children").map((child) => placeOfChild(instance, child)));
   const bodies = rendered.children.map(({ value }) => value.toJSON());
-  const wanted = new Map(bodies.map((each) => [placeOf(instance, each), each]));
+  const wanted = new Map(bodies.map((each) => [placeOfChild(instance, each), each]));
   const namespaces = { former: record.namespace, present: instance.metadata.namespace ?? "" };
   return record.children.flatMap(({ completedSpec, holdsData, reported, nested: _, ...recorded }): ChildRecord[] => {
-    if (known.has(placeOf(instance, recorded))) return [];
+    if (known.has(placeOfChild(instance, recorded))) return [];
     const resource = kinds.find(({ group, kind }) => group === groupOf(recorded.apiVersion) && kind === recorded.kind);
     const namespace = resource?.namespaced === false ? undefined : (instance.metadata.namespace ?? recorded.namespace);
     const child = { ...recorded, namespace };
-    const body = wanted.get(placeOf(instance, child));
+    const body = wanted.get(placeOfChild(instance, child));
     const data = holdsData && { holdsData: "it did before the restore" };
     if (!isJsonObject(body)) {
-      const prune = mayVary(rendered.reads) || rendered.unserved !== undefined ? "AfterNextChange" : "WhenReady";
+      const prune = mayVary(rendered.reads) || rendered.missingKind !== undefined ? "AfterNextChange" : "WhenReady";
       return data && rendered.needs === undefined ? [{ ...child, ...data, prune }] : [];
     }
     if (completedSpec !== undefined) {

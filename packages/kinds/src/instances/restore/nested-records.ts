@@ -26,7 +26,7 @@ import { generatedAnnotation } from "../secrets/generated-secret.ts";
 import { hasClaims } from "./restored-claims.ts";
 
 /** Adds the copies to the entries of an instance's record. */
-export function withNested(
+export function withNestedRecords(
   children: readonly RecordedChild[],
   instance: KubernetesObject,
   kind: RunningKind,

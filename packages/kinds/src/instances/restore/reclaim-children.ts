@@ -12,8 +12,8 @@ import { instanceIdOf, withInstanceId } from "../../record/parent.ts";
 import { ordinaryOwnersOf } from "../../record/second-owner.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { isRefusal } from "../cluster/faults.ts";
-import { isDeleted } from "../cluster/spare-orphans.ts";
-import { placeOf } from "./backup-record.ts";
+import { isInstanceDeleted } from "../cluster/spare-orphans.ts";
+import { placeOfChild } from "./backup-record.ts";
 import { isRestoredWith, reclaimPatch } from "./field-managers.ts";
 import { dropFormerSecret, findFormerSecret } from "./former-secret.ts";
 
@@ -38,11 +38,11 @@ export async function reclaimChildren(
     .filter(({ metadata }) => metadata.managedFields !== undefined || !uids.has(metadata.uid?.slice(0, 8) ?? ""))
     .flatMap((live) => [reclaimPatch(live, parent, formers)].flatMap((patch) => (patch ? { live, patch } : [])));
   const placesOf = (children: readonly JsonValue[]): ReadonlySet<string> =>
-    new Set(children.map((child) => placeOf(instance, child)));
+    new Set(children.map((child) => placeOfChild(instance, child)));
   const wanted = placesOf(patches.length === 0 ? [] : rendered.map(({ value }) => value.toJSON()));
   const listed = placesOf(restoredRecordOf(instance)?.children ?? []);
   const isOwn = (live: KubernetesObject): boolean => {
-    const place = placeOf(instance, live);
+    const place = placeOfChild(instance, live);
     if (formers.some((former) => isManagedBy(former, live))) return true;
     if (wanted.has(place)) return !isControlledByOther(live, parent.object);
     return listed.has(place) && (isManagedBy(parent, live) || isRestoredWith(live, parent));
@@ -67,10 +67,10 @@ export async function ownRestoredChildren(parent: Parent, kind: RunningKind): Pr
   const record = restoredRecordOf(instance);
   if (record === undefined || kind.failure !== undefined) return false;
   const { formers, labelled } = findRestored(parent, kind);
-  const listed = new Set(record.children.map((child) => placeOf(instance, child)));
+  const listed = new Set(record.children.map((child) => placeOfChild(instance, child)));
   const isOwn = (live: KubernetesObject): boolean =>
     [parent, ...formers].some((each) => isManagedBy(each, live)) ||
-    (listed.has(placeOf(instance, live)) && isRestoredWith(live, parent));
+    (listed.has(placeOfChild(instance, live)) && isRestoredWith(live, parent));
   let isRefused = false;
   const noteRefusal = (error: unknown): undefined => {
     if (!isRefusal(error)) throw error;
@@ -81,7 +81,7 @@ export async function ownRestoredChildren(parent: Parent, kind: RunningKind): Pr
     const live = (patch && (await kind.patchChild(refOf(found), patch, fieldManager).catch(noteRefusal))) ?? found;
     if (!lacksOwner(live, parent)) continue;
     // An orphaned child lacks its owner too, and the cache may not show yet that the instance is deleted.
-    if (await isDeleted(instance, kind)) break;
+    if (await isInstanceDeleted(instance, kind)) break;
     // A restored second owner has the uid of another cluster's CRD.
     const singlyOwned = { ...live, metadata: { ...live.metadata, ownerReferences: ordinaryOwnersOf(live) } };
     await giveOwner(singlyOwned, parent, childClient, { signal }).then((it) => kind.children.wrote(it), noteRefusal);

@@ -14,7 +14,7 @@ import { encodeBase64 } from "@slipway/objects/secrets";
 import { kindsNamespace } from "../../definition/kind-definition.ts";
 import { controllerManager, instanceLabel, kindLabel, secretLabel } from "../../definition/names.ts";
 import { type ReconcileOutcome, stalled } from "../../definition/outcome.ts";
-import { argumentsFor } from "../../record/kubectl-arguments.ts";
+import { kubectlArgumentsFor } from "../../record/kubectl-arguments.ts";
 import { isSecondOwner } from "../../record/second-owner.ts";
 import { secretsNotAllowed } from "../../render/forbidden-child.ts";
 import { resourceName } from "../cache/resources.ts";
@@ -61,7 +61,7 @@ export async function readSecret(
   const name = notedSecretOf(parent);
   if (secret !== undefined || name === undefined) return { secret };
   const fact = `${formatReference({ ...ref, name })} held this instance's generated values, and is gone.`;
-  const forget = remedy("ForgetSecrets", argumentsFor(parent.object));
+  const forget = remedy("ForgetSecrets", kubectlArgumentsFor(parent.object));
   return stalled(
     "SecretLost",
     `${fact} Restore it. Only if what they protect may be lost, have new values generated: ${forget}`,

@@ -24,7 +24,7 @@ import { isInOpenRelease } from "../../release/decide/blame.ts";
 import { isInterrupted, isUnproven, revisionHistoryOf } from "../../release/stored/revisions.ts";
 import { latestStatusOf } from "../../release/stored/rollout-status.ts";
 import type { PassContext } from "../context.ts";
-import { unwatched } from "../timing.ts";
+import { unwatchedFinding } from "../timing.ts";
 import { findFailedRun, isCronJob, listJobsBeside } from "./cron-runs.ts";
 
 type Failing = Extract<Finding, { readonly reason: "ConditionFailing" }>;
@@ -145,7 +145,7 @@ function withRegression(finding: Failing, regressedAt: string, { kind, host }: P
   if (regressedAt === "") return finding;
   const leftMs = Date.parse(regressedAt) + kind.deadlineMs - host.now().getTime();
   if (leftMs > 0) return { ...finding, regressedAt, recheckMs: leftMs };
-  return { ...finding, regressedAt, overdue: "true", recheckMs: unwatched.recheckMs };
+  return { ...finding, regressedAt, overdue: "true", recheckMs: unwatchedFinding.recheckMs };
 }
 
 function isMoving({ cause, parent, revision }: PassContext): boolean {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Finding } from "../../record/findings.ts";
-import { unwatched } from "../timing.ts";
+import { unwatchedFinding } from "../timing.ts";
 import { rankFindings, showsOwnStatus } from "./rank-findings.ts";
 
 const child = { group: "", version: "v1", kind: "Service", namespace: "n", name: "a" };
@@ -9,7 +9,7 @@ const samples: Record<string, Finding> = {
   waits: { reason: "ChildNotReady", message: "starting", recheckMs: 5 },
   failed: { reason: "ChildFailed", message: "crashed." },
   needs: { reason: "ValueNeeded", message: "waiting for a host" },
-  unserved: { reason: "KindNotServed", message: "no CRD" },
+  missingKind: { reason: "KindNotServed", message: "no CRD" },
   refused: { reason: "ApplyFailed", message: "full", fault: "quota" },
   hook: { reason: "HookRunning", event: "pre-upgrade", message: "Job/a" },
   hookFailed: { reason: "HookFailed", event: "pre-upgrade", message: "Job/a", retry: "retry" },
@@ -17,7 +17,7 @@ const samples: Record<string, Finding> = {
   disk: { reason: "GrowthForbidden" },
   differs: { reason: "ChildDiffers", child, message: "small" },
   kept: { reason: "Kept", child },
-  unwatched,
+  unwatched: unwatchedFinding,
 };
 const findingsOf = (names: string) => names.split(" ").flatMap((name) => samples[name] ?? []);
 
@@ -29,7 +29,7 @@ test.for([
   ["adopts late", "reconciling Waiting: taking over Service/n/a"],
   ["failed differs", "stalled Waiting: crashed. Service/n/a: small"],
   ["waits needs", "reconciling Waiting: waiting for a host; starting"],
-  ["failed needs unserved", "stalled Waiting: no CRD"],
+  ["failed needs missingKind", "stalled Waiting: no CRD"],
   ["hook refused waits differs", "stalled ApplyFailed: full"],
   ["failed hook", "reconciling Waiting: waiting for the pre-upgrade hook Job/a"],
   ["refused hookFailed", "stalled ApplyFailed: the pre-upgrade hook has failed: Job/a. To run it again: retry"],
@@ -54,7 +54,7 @@ test.for([
 });
 
 test("the author's status is written unless children are refused, unknown or held back by a hook", () => {
-  const shown = ["", "waits differs", "failed", "unserved", "disk", "hook", "hookFailed"];
+  const shown = ["", "waits differs", "failed", "not served", "disk", "hook", "hookFailed"];
   const all = [...shown, "needs", "refused", "adopts", "hook waits", "hookFailed failed"];
   expect(all.filter((names) => showsOwnStatus(findingsOf(names)))).toEqual(shown);
 });

@@ -2,7 +2,7 @@
 
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
-import { informs, rows, sentencesOf } from "./wording.ts";
+import { findingRows, onlyInforms, sentencesOf } from "./wording.ts";
 
 export interface Ranking extends Pick<Finding, "fault" | "recheckMs"> {
   readonly outcome: ReconcileOutcome;
@@ -12,25 +12,25 @@ export interface Ranking extends Pick<Finding, "fault" | "recheckMs"> {
   readonly polls: boolean;
 }
 
-const order: readonly string[] = Object.keys(rows);
+const order: readonly string[] = Object.keys(findingRows);
 
 /** @param isLate whether the instance has waited past its kind's deadline */
 export function rankFindings(found: Findings, isLate = false): Ranking {
   const sorted = found.toSorted((a, b) => order.indexOf(a.reason) - order.indexOf(b.reason));
-  const lead = sorted.find((each) => !informs(each));
-  const notes = sorted.filter((each) => informs(each) && !(lead && rows[each.reason].onlyIfReady));
+  const lead = sorted.find((each) => !onlyInforms(each));
+  const notes = sorted.filter((each) => onlyInforms(each) && !(lead && findingRows[each.reason].onlyIfReady));
   if (lead === undefined) {
-    const said = notes.filter(({ reason }) => !rows[reason].isSilentIfReady);
+    const said = notes.filter(({ reason }) => !findingRows[reason].isSilentIfReady);
     const message = ["All children are ready", ...sentencesOf(said)].join(". ");
     const [outcome, recheckMs] = [{ state: "ready", reason: "Ready", message } as const, earliestOf(notes)];
     return { outcome, findings: notes, polls: recheckMs !== undefined, recheckMs };
   }
-  const { stalls, waits = "Waiting", expires, hasNotes, isWatched } = rows[lead.reason];
+  const { stalls, waits = "Waiting", expires, hasNotes, isWatched } = findingRows[lead.reason];
   // A child that is not ready is the likely reason why a value is missing.
   const related = lead.reason === "ValueNeeded" ? ["ChildFailed", "ChildNotReady"] : [];
   const causes = sorted.filter(({ reason }) => reason === lead.reason || related.includes(reason));
   const cause = sentencesOf(causes).join("; ");
-  const added = notes.filter((note) => (hasNotes || rows[note.reason].followsAny) && !isQuoted(note, cause));
+  const added = notes.filter((note) => (hasNotes || findingRows[note.reason].followsAny) && !isQuoted(note, cause));
   const message = sentencesOf(added).reduce((text, note) => `${text.endsWith(".") ? text : `${text}.`} ${note}`, cause);
   const hasFailedChild = hasNotes && sorted.some(({ reason }) => reason === "ChildFailed");
   const stall = stalls ?? (expires && (isLate || hasFailedChild) ? "Waiting" : undefined);
@@ -52,11 +52,11 @@ function isQuoted(note: Finding, cause: string): boolean {
 
 /** Whether the status that `render` has returned is written. It must not announce children that are refused or put off. */
 export function showsOwnStatus(findings: Findings): boolean {
-  const causes = findings.filter((each) => !informs(each)).map(({ reason }) => reason);
+  const causes = findings.filter((each) => !onlyInforms(each)).map(({ reason }) => reason);
   const others = causes.filter((reason) => !["HookRunning", "HookFailed", "HookRefused"].includes(reason));
   if (others.length < causes.length && (others.includes("ChildNotReady") || others.includes("ChildFailed")))
     return false;
-  return others.every((reason) => rows[reason].hasNotes && reason !== "ValueNeeded");
+  return others.every((reason) => findingRows[reason].hasNotes && reason !== "ValueNeeded");
 }
 
 function earliestOf(findings: Findings): number | undefined {

@@ -8,7 +8,7 @@ import { isJob, remedy } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import { adoptionMarkOf, isAdoptable } from "../../record/adoption-marks.ts";
 import type { Finding } from "../../record/findings.ts";
-import { argumentsFor } from "../../record/kubectl-arguments.ts";
+import { kubectlArgumentsFor } from "../../record/kubectl-arguments.ts";
 import { describeValue } from "../../record/unique-values.ts";
 import { type Fault, faultOf } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
@@ -84,7 +84,9 @@ export function findingOfRefusal({ refusal, problems }: Refused, context: Wordin
       : "";
     return { reason: "ApplyFailed", message: wait + message, fault: faultAmong(problems) };
   }
-  const commands = foreign.map((live) => remedy("AdoptChild", argumentsFor(live), adoptionMarkOf(parent.object, live)));
+  const commands = foreign.map((live) =>
+    remedy("AdoptChild", kubectlArgumentsFor(live), adoptionMarkOf(parent.object, live)),
+  );
   const advice = foreign.every((live) => isAdoptable(live, parent))
     ? `To take it over, use slipway kinds adopt, or run ${commands.join(", and ")}. Otherwise choose`
     : "Choose";
@@ -122,8 +124,8 @@ export function describeError(target: Target, error: unknown): string {
 function describeObstacle(found: Obstacle, change: Replacement, context: Wording): string {
   const { ref, body } = change.target;
   if (found.obstacle === "data" && change.consented && isJob(ref)) {
-    const release = remedy("ReleaseChild", argumentsFor(change.live));
-    return `replacing it would delete data: ${found.data}. Render it as it is. Only if that data may be lost, run ${release}`;
+    const consent = remedy("ReleaseChild", kubectlArgumentsFor(change.live));
+    return `replacing it would delete data: ${found.data}. Render it as it is. Only if that data may be lost, run ${consent}`;
   }
   const fields = describeFields([describeImmutable(change, context)], change.live, body).join("; ");
   switch (found.obstacle) {

@@ -13,7 +13,7 @@ import { formatApiVersion, formatObjectKey, type KubernetesObject } from "@slipw
 import { groupBy, keyOf, remedy, shellWord } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import type { KeptClaim } from "../../guest/amend-children.ts";
-import { argumentsFor } from "../../record/kubectl-arguments.ts";
+import { kubectlArgumentsFor } from "../../record/kubectl-arguments.ts";
 import type { PassContext } from "../context.ts";
 import { successorsOf } from "./claim-successors.ts";
 import {
@@ -23,9 +23,9 @@ import {
   keepClaimLine,
   keptClaimOf,
   pasteAdvice,
-  type Rendering,
-  releaseCommand,
+  type RenderedInstance,
   replacementLine,
+  unmountCommand,
   unmountLine,
 } from "./remedies.ts";
 
@@ -40,7 +40,7 @@ export interface RefusedCosts {
 type Having<Reason> = Consequence & { readonly reason: Reason };
 
 /** `isParents`: the code of an outer kind asks for the change, so a line in this kind's code is no remedy. */
-type Setting = Rendering & Pick<RefusedCosts, "gained"> & { readonly isParents: boolean };
+type Setting = RenderedInstance & Pick<RefusedCosts, "gained"> & { readonly isParents: boolean };
 
 export function describeRefusedCosts(
   { refused, gained, wanted }: RefusedCosts,
@@ -96,7 +96,7 @@ function describeUnmounted(
       ? `${leadToKeepClaim(mount, successorsOf(mount, lost, setting.gained), setting)} ${choice}${pasteAdvice} ${lines.join(" or ")}`
       : `To keep it, ${howToKeep(mount, setting)}.`,
     ...(mark ? [`The StatefulSet then has to be replaced, which interrupts service, so also add: ${mark}`] : []),
-    `Only if its data is to be left behind, ${release(found, setting, lines.length > 0 ? "use" : pasteAdvice)}`,
+    `Only if its data is to be left behind, ${adviseUnmounting(found, setting, lines.length > 0 ? "use" : pasteAdvice)}`,
   ];
 }
 
@@ -131,7 +131,7 @@ function describeCovered(found: OfMounts<Having<"ClaimCovered">>, setting: Setti
   return [
     `the new code would give ${container} the claim ${by} at ${path}, where it has data of the claim ${namesOf(found)}.`,
     `To keep that data in use, leave its claim at ${path} and give the other one a path of its own, for example with the chart's values for persistence.`,
-    `Only if the data there is to be left behind, or a hook copies it, ${release(found, setting, pasteAdvice)}`,
+    `Only if the data there is to be left behind, or a hook copies it, ${adviseUnmounting(found, setting, pasteAdvice)}`,
   ];
 }
 
@@ -162,16 +162,19 @@ function namesOf(found: readonly Consequence[]): string {
   return listSome([...new Set(found.map(({ ref }) => ref.name))]);
 }
 
-function release(found: OfMounts<{ readonly mount: Mount }>, setting: Setting, lead: string): string {
+function adviseUnmounting(found: OfMounts<{ readonly mount: Mount }>, setting: Setting, lead: string): string {
   const line = setting.isParents ? undefined : unmountLine(found[0].mount, setting);
-  return line ? `${lead} ${line}` : `run ${releaseCommand(found.map(({ mount }) => mount))}.`;
+  return line ? `${lead} ${line}` : `run ${unmountCommand(found.map(({ mount }) => mount))}.`;
 }
 
 function describeDeleted(found: readonly Having<"DataDeleted">[]): readonly string[] {
   if (found.length === 0) return [];
   const commands = found.map(({ ref: { group, version, kind, name, namespace } }) => {
     const metadata = { name, ...(namespace && { namespace }) };
-    return remedy("ReleaseChild", argumentsFor({ apiVersion: formatApiVersion(group, version), kind, metadata }));
+    return remedy(
+      "ReleaseChild",
+      kubectlArgumentsFor({ apiVersion: formatApiVersion(group, version), kind, metadata }),
+    );
   });
   const items = found.map(({ ref, data }) => `${shortName(ref)}, which holds data (${data})`);
   return [

@@ -32,9 +32,9 @@ function paste(line: string | undefined, name: string, children: readonly Kubern
 
 test.each<[string, (name: string, v: number) => KubernetesObject[]]>([
   ["a claim", (name, v) => [set(fullName(name), "data", `${fullName(name)}-v${v}`), claim(`${fullName(name)}-v${v}`)]],
-  ["a template named after the release", (name, v) => [set(fullName(name), v === 1 ? fullName(name) : "data")]],
+  ["a template named after the Helm release", (name, v) => [set(fullName(name), v === 1 ? fullName(name) : "data")]],
   ["one of two sets", (name, v) => [set(name, v === 1 ? "disk" : "data"), set(`${name}-cache`, "data")]],
-  ["a set with the release at the end", (name, v) => [set(`v${v}-${name}`, "data")]],
+  ["a set with the Helm release at the end", (name, v) => [set(`v${v}-${name}`, "data")]],
 ])("the line that keeps %s for one instance does so for others", (_, render) => {
   const wanted = render("shop", 2);
   const gained = wanted.slice(0, 1).flatMap((each) => mountsOf(each));

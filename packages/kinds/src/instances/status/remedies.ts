@@ -6,7 +6,7 @@ import { groupBy, immutableDifferences, keyOf, remedy } from "@slipway/objects/f
 import { amendChildren, type KeptClaim } from "../../guest/amend-children.ts";
 import { matchName } from "../../record/name-patterns.ts";
 
-export interface Rendering {
+export interface RenderedInstance {
   /** The instance's name. */
   readonly instance: string;
   readonly wanted: readonly KubernetesObject[];
@@ -22,27 +22,30 @@ const nameOf = ({ metadata }: KubernetesObject): string => metadata.name ?? "";
 export function annotateLine(
   name: "AllowPrune" | "AllowReplacement",
   child: KubernetesObject,
-  rendering: Rendering,
+  rendering: RenderedInstance,
 ): string {
   return remedy(name, JSON.stringify(selectorOf(child, rendering)));
 }
 
 /** Returns `undefined` if no child is left to carry the annotation. */
-export function unmountLine({ claim, workload, isFromTemplate }: Mount, rendering: Rendering): string | undefined {
+export function unmountLine(
+  { claim, workload, isFromTemplate }: Mount,
+  rendering: RenderedInstance,
+): string | undefined {
   const carrier = carrierFor(workload, rendering);
   const pattern = patternOf(isFromTemplate ? claim.name.replace(/\d+$/, "*") : claim.name, rendering.instance);
   return carrier && remedy("AllowUnmount", carrier, JSON.stringify(pattern));
 }
 
 /** Returns `undefined` if no child is left to carry the annotation. */
-export function dataPathLine({ workload }: Mount, path: string, rendering: Rendering): string | undefined {
+export function dataPathLine({ workload }: Mount, path: string, rendering: RenderedInstance): string | undefined {
   const carrier = carrierFor(workload, rendering);
   const steps = path.split("/").map((step) => replaceWords(step, rendering.instance, "{name}"));
   return carrier && remedy("AllowDataPath", carrier, JSON.stringify(steps.join("/")));
 }
 
 /** The quoted selector of the child that carries a consent about this workload. */
-function carrierFor(workload: KubernetesObject, rendering: Rendering): string | undefined {
+function carrierFor(workload: KubernetesObject, rendering: RenderedInstance): string | undefined {
   const { wanted } = rendering;
   const carrier =
     wanted.find((each) => keyOf(each) === keyOf(workload)) ??
@@ -52,7 +55,7 @@ function carrierFor(workload: KubernetesObject, rendering: Rendering): string | 
 }
 
 /** Returns `undefined` unless the new volume can be given the claims of the lost one. */
-export function keptClaimOf(lost: Mount, next: Mount, { wanted, instance }: Rendering): KeptClaim | undefined {
+export function keptClaimOf(lost: Mount, next: Mount, { wanted, instance }: RenderedInstance): KeptClaim | undefined {
   const { workload, volume } = next;
   const areTemplates = lost.isFromTemplate && next.isFromTemplate;
   const isTaken = wanted.some((each) => each !== workload && keyOf(each) === keyOf(lost.workload));
@@ -93,15 +96,15 @@ export function keptClaimOf(lost: Mount, next: Mount, { wanted, instance }: Rend
 }
 
 export function keepClaimLine({ workload, volume, earlier }: KeptClaim): string {
-  const members = Object.entries(earlier).map(([key, name]) => `${key}: ${JSON.stringify(name)}`);
-  return remedy("KeepClaim", `${JSON.stringify(workload)}, ${JSON.stringify(volume)}, { ${members.join(", ")} }`);
+  const fields = Object.entries(earlier).map(([key, name]) => `${key}: ${JSON.stringify(name)}`);
+  return remedy("KeepClaim", `${JSON.stringify(workload)}, ${JSON.stringify(volume)}, { ${fields.join(", ")} }`);
 }
 
 /** With its earlier claims, a StatefulSet is the live one again, and may differ from that in an immutable field. */
 export function replacementLine(
   live: KubernetesObject,
   keptClaims: readonly KeptClaim[],
-  rendering: Rendering,
+  rendering: RenderedInstance,
 ): string | undefined {
   const { wanted, instance } = rendering;
   const amended = amendChildren(wanted, { name: instance, annotations: [], keptClaims: [...keptClaims] });
@@ -114,7 +117,7 @@ export function replacementLine(
 }
 
 /** The shortest end of the child's name that tells it from the others of its kind. */
-function selectorOf(child: KubernetesObject, { wanted, instance }: Rendering): string {
+function selectorOf(child: KubernetesObject, { wanted, instance }: RenderedInstance): string {
   const others = wanted.filter((each) => each.kind === child.kind && keyOf(each) !== keyOf(child)).map(nameOf);
   if (others.length === 0) return child.kind;
   const whole = patternOf(nameOf(child), instance);
@@ -139,7 +142,7 @@ function replaceWords(name: string, words: string, replacement: string): string 
   return `-${name}-`.replace(`-${words}-`, `-${replacement}-`).slice(1, -1);
 }
 
-export function releaseCommand(mounts: readonly Mount[]): string {
+export function unmountCommand(mounts: readonly Mount[]): string {
   return claimCommands(
     "ReleaseClaim",
     mounts.map(({ claim }) => claim),

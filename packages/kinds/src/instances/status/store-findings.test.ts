@@ -4,7 +4,7 @@ import { SecretValues } from "@slipway/objects/secrets";
 import { expect, test } from "vitest";
 import type { Finding } from "../../record/findings.ts";
 import { rankFindings } from "./rank-findings.ts";
-import { findNested, formatFindings, maskFinding } from "./store-findings.ts";
+import { findingsOfNested, formatFindings, maskFinding } from "./store-findings.ts";
 
 const child = { group: "", version: "v1", kind: "PersistentVolumeClaim", namespace: "n", name: "a" };
 const store = (...findings: Finding[]) => formatFindings(rankFindings(findings));
@@ -54,5 +54,5 @@ test.for([
   ],
 ] as const)("what a parent repeats of %s", ([, nested, sources]) => {
   const parent = { object: nested, labels: {}, fieldManager: "outer" };
-  expect(findNested({ parent, cached: [nested] }).map(({ from }) => from?.name)).toEqual(sources);
+  expect(findingsOfNested({ parent, cached: [nested] }).map(({ from }) => from?.name)).toEqual(sources);
 });

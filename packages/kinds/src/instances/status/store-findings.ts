@@ -9,7 +9,7 @@ import type { Finding, Findings } from "../../record/findings.ts";
 import { isManagedBy } from "../../record/owners.ts";
 import type { PassContext } from "../context.ts";
 import type { Ranking } from "./rank-findings.ts";
-import { informs, rows, sentencesOf } from "./wording.ts";
+import { findingRows, onlyInforms, sentencesOf } from "./wording.ts";
 
 const most = { findings: 30, ofOneReason: 10, characters: 500 } as const;
 
@@ -24,7 +24,7 @@ export function maskFinding(finding: Finding, secrets: SecretValues): Finding {
   if (finding.reason === "ConditionFailing")
     return { ...finding, cause: mask(finding.cause), message: mask(finding.message) };
   if ("hooks" in finding) return { ...finding, hooks: mask(finding.hooks) };
-  if (informs(finding) && finding.reason !== "HookAwaitsChildren")
+  if (onlyInforms(finding) && finding.reason !== "HookAwaitsChildren")
     return "message" in finding ? { ...finding, message: mask(finding.message) } : finding;
   const { child: ref } = finding;
   const child = ref && { ...ref, namespace: mask(ref.namespace), name: mask(ref.name) };
@@ -38,7 +38,7 @@ export function formatFindings({ findings = [], outcome }: Ranking): JsonObject 
   const items = some.slice(0, most.findings).flatMap((finding) =>
     sentencesOf([{ ...finding, from: undefined }]).map((message) => ({
       reason: finding.reason,
-      effect: informs(finding) ? "informs" : outcome.state === "stalled" ? "stalls" : "waits",
+      effect: onlyInforms(finding) ? "informs" : outcome.state === "stalled" ? "stalls" : "waits",
       ...(finding.child && { child: { ...finding.child, name: brief(finding.child.name) } }),
       ...(finding.from && { from: { ...finding.from } }),
       facts: mapFacts(finding, brief),
@@ -51,7 +51,9 @@ export function formatFindings({ findings = [], outcome }: Ranking): JsonObject 
 function risingFindingsOf(instance: KubernetesObject): Findings {
   return storedFindingsOf(instance)
     .map(({ reason, child = refOf(instance), from, facts }) => ({ ...facts, reason, child, from }) as Finding) // the filter checks it
-    .filter(({ reason }) => Object.hasOwn(rows, reason) && (rows[reason].rises || rows[reason].isRemedy));
+    .filter(
+      ({ reason }) => Object.hasOwn(findingRows, reason) && (findingRows[reason].rises || findingRows[reason].isRemedy),
+    );
 }
 
 /** What an instance goes on reporting while its passes do not get as far as its children. */
@@ -64,17 +66,17 @@ export function lastingFindingsOf(instance: KubernetesObject): Findings {
 type Family = Pick<PassContext, "parent" | "cached">;
 
 /** Repeats what ready nested instances have found, and the remedies of all. One that is not ready is quoted while it is awaited. */
-export function findNested({ parent, cached }: Family): Findings {
+export function findingsOfNested({ parent, cached }: Family): Findings {
   return cached
     .filter((each) => storedFindingsOf(each).length > 0 && isManagedBy(parent, each))
     .sort((a, b) => byCodeUnit(keyOf(a), keyOf(b)))
     .flatMap((each) =>
       risingFindingsOf(each)
-        .filter(({ reason }) => rows[reason].isRemedy || conditionOf(each, "Ready")?.status === "True")
+        .filter(({ reason }) => findingRows[reason].isRemedy || conditionOf(each, "Ready")?.status === "True")
         .map((finding) => ({ ...finding, from: finding.from ?? refOf(each) })),
     );
 }
 
-export function findRemedies(family: Family): Findings {
-  return findNested(family).filter(({ reason }) => rows[reason].isRemedy);
+export function remediesOfNested(family: Family): Findings {
+  return findingsOfNested(family).filter(({ reason }) => findingRows[reason].isRemedy);
 }

@@ -43,7 +43,7 @@ const after = (lead: string) => (items: Items) => `${lead} ${listSome(items)}`;
 const forChildren = { waits: "Waiting", expires: true, hasNotes: true } as const;
 
 /** The first row that stalls or waits decides the conditions. The rows that inform follow it in their order. */
-export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { readonly reason: Reason }> } = {
+export const findingRows: { readonly [Reason in Finding["reason"]]: Row<Finding & { readonly reason: Reason }> } = {
   Paused: { waits: "Paused", isWatched: true, says: () => `Remove the annotation ${pausedAnnotation} to resume.` },
   WatchForbidden: { stalls: "NotAllowed", isWatched: true, says: (it) => `the kind ${it.message}` },
   RevisionMissing: {
@@ -228,14 +228,14 @@ export const rows: { readonly [Reason in Finding["reason"]]: Row<Finding & { rea
   },
 };
 
-export function informs({ reason }: Finding): boolean {
-  return (rows[reason].stalls ?? rows[reason].waits) === undefined;
+export function onlyInforms({ reason }: Finding): boolean {
+  return (findingRows[reason].stalls ?? findingRows[reason].waits) === undefined;
 }
 
 /** Words findings in the order of the table. */
 export function sentencesOf(findings: Findings): readonly string[] {
   if (findings.length === 0) return [];
-  return Object.entries<Row<never>>(rows).flatMap(([reason, { says, lists }]) => {
+  return Object.entries<Row<never>>(findingRows).flatMap(([reason, { says, lists }]) => {
     const items = findings.flatMap((each) => (each.reason === reason ? says(each as never) : [])); // it has this row's facts
     return lists && items.length > 0 ? lists(items) : [...new Set(items)].filter(Boolean).slice(0, 5);
   });

@@ -29,12 +29,12 @@ test.for<[string, KubernetesObject, "is deleted" | "stays for its data" | "is no
   ["an operator's object with the same labels", ownedBy(store, service), "is no copy"],
   ["a child that the instance has applied", service, "is no copy", "applied"],
   ["the holder's own child", service, "is no copy", "granted"],
-])("what happens to %s with a value that is held elsewhere", async ([, live, expected, standing]) => {
-  const grantees = [{ namespace: "original", children: standing === "granted" ? [refOf(live)] : [] }];
+])("what happens to %s with a value that is held elsewhere", async ([, live, expected, relation]) => {
+  const grantees = [{ namespace: "original", children: relation === "granted" ? [refOf(live)] : [] }];
   const writes: string[] = [];
   const childClient = { list: async () => ({ items: [] }), delete: async () => writes.push("delete") };
   const options = { grants: new Map([["host=a", { grantees }]]), childClient };
-  const { parent, kind } = fakePass({ options, records: standing === "applied" ? [recordOf(live)] : [] });
+  const { parent, kind } = fakePass({ options, records: relation === "applied" ? [recordOf(live)] : [] });
   Object.assign(kind, { recordEvent: async (_: unknown, _type: string, reason: string) => writes.push(reason) });
   expect(await deleteCopy(live, "host=a", parent.object, kind)).toBe(expected === "stays for its data");
   expect(writes).toEqual(expected === "is deleted" ? ["delete", "ValueTaken"] : []);

@@ -30,11 +30,11 @@ test.for<[string, object | number, Scene, string]>([
   ["it awaited in the backup, ten minutes without the hold", 600, awaitedBy("earlier"), "free"],
   ["it awaits, just after the hold was deleted", 1, awaitedBy("Shop/shop"), "taken"],
   ["it awaits, 15 seconds after the hold was deleted", 15, awaitedBy("Shop/shop"), "free"],
-])("an instance's wish for a value that %s", async ([, holderOrSeconds, scene, standing]) => {
+])("an instance's wish for a value that %s", async ([, holderOrSeconds, scene, availability]) => {
   const grants =
     typeof holderOrSeconds === "number"
       ? { get: () => undefined, missedSinceMs: () => nowMs - holderOrSeconds * 1000 }
       : { get: () => ({ grantees: [{ ...holderOrSeconds, children: [] }] }) };
   const { parent, kind } = fakePass({ ...scene, options: { grants } });
-  expect(await judgeWish(wish, parent.object, kind)).toMatchObject({ standing });
+  expect(await judgeWish(wish, parent.object, kind)).toMatchObject({ availability });
 });

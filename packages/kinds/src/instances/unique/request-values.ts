@@ -16,17 +16,17 @@ import {
   parseGrant,
   whenAwaited,
 } from "../../record/grant.ts";
-import { hasUnmarked, uniqueValuesOf } from "../../record/unique-values.ts";
+import { hasUnmarkedValue, uniqueValuesOf } from "../../record/unique-values.ts";
 import { resourceNameOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { ancestorsOf } from "../cluster/ancestors.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import type { ChildProblem } from "../status/refusals.ts";
-import { granteesWith, type Standing, standingOf, type Wish } from "./who-may-use.ts";
+import { type Availability, availabilityOf, granteesWith, type ValueWish } from "./who-may-use.ts";
 
-export interface UniqueRequest extends Wish {
-  readonly standing: Standing;
+export interface UniqueRequest extends ValueWish {
+  readonly availability: Availability;
   /** For how long a value without a grant is still left to its former grantee, in milliseconds. */
   readonly yieldsMs?: number | undefined;
   /** Whether an instance above has it, whose status does not list this one yet. */
@@ -49,15 +49,15 @@ export async function requestValues(
   if (problem?.is === "foreign") return { requests };
   // A child takes all its values or none, in a fixed order, so that two instances do not end up with half each.
   for (const [index, request] of requests.entries())
-    if (upcomingValues && !requests.some(isTaken)) requests[index] = await take(request, kind);
+    if (upcomingValues && !requests.some(isTaken)) requests[index] = await takeValue(request, kind);
   const taken = requests.filter(isTaken);
   if (taken.length === 0) return { requests };
   const [values, isHandover] = [taken.map(({ value }) => value), taken.every((each) => each.isHandover)];
   return { requests, problem: { is: "value taken", target: change.target, values, isHandover } };
 }
 
-function isTaken({ standing }: UniqueRequest): boolean {
-  return standing === "taken";
+function isTaken({ availability }: UniqueRequest): boolean {
+  return availability === "taken";
 }
 
 /** Whether the instance's status, which tenants cannot write, has this very object. A restored one has another uid. */
@@ -69,7 +69,7 @@ function wishesOf(
   { target, action }: Change,
   live: KubernetesObject | undefined,
   { parent, kind, upcomingValues }: PassContext,
-): readonly Wish[] {
+): readonly ValueWish[] {
   const instance = instanceNameOf(parent.object, kind.name);
   const upcoming = upcomingValues?.upcoming.get(target.key) ?? [];
   return [...uniqueValuesOf(target.body), ...upcoming].map((value) => {
@@ -77,20 +77,24 @@ function wishesOf(
     // A tenant can remove `slipway/unique` from a live child, so only a preview trusts its absence.
     const predatesMark =
       live !== undefined &&
-      (upcomingValues ? isReserved && action === "unchanged" : hasUnmarked(live, target.body, value)) &&
+      (upcomingValues ? isReserved && action === "unchanged" : hasUnmarkedValue(live, target.body, value)) &&
       wasApplied(live, parent.object);
     return { instance, value, child: target.ref, live, isReserved, predatesMark };
   });
 }
 
-export async function judgeWish(wish: Wish, instance: KubernetesObject, kind: RunningKind): Promise<UniqueRequest> {
+export async function judgeWish(
+  wish: ValueWish,
+  instance: KubernetesObject,
+  kind: RunningKind,
+): Promise<UniqueRequest> {
   const grant = await readGrant(wish.value, kind);
   if (grant === undefined) {
     const yieldsMs = yieldsFor(wish.value, instance, kind);
-    return yieldsMs > 0 ? { ...wish, standing: "taken", yieldsMs } : { ...wish, standing: "free" };
+    return yieldsMs > 0 ? { ...wish, availability: "taken", yieldsMs } : { ...wish, availability: "free" };
   }
   const isGrantee = (one: InstanceName): boolean => grant.grantees.some((each) => isSameInstance(each, one));
-  if (isGrantee(wish.instance)) return { ...wish, standing: standingOf(wish, grant) };
+  if (isGrantee(wish.instance)) return { ...wish, availability: availabilityOf(wish, grant) };
   // The kind's own discovery may be older than a kind that nests it.
   const kinds = await kind.options.client.kinds({ signal: kind.options.signal });
   const above = (await ancestorsOf(instance, kind).catch(ifForbidden(() => []))).map(({ object, isConfirmed }) => ({
@@ -102,17 +106,17 @@ export async function judgeWish(wish: Wish, instance: KubernetesObject, kind: Ru
     .map(refOfChild)
     .map((ref) => ({ ...ref, definition: resourceNameOf(ref, kinds) }));
   const related = { ...wish, relatives: [...above.filter(({ isConfirmed }) => isConfirmed), ...below] };
-  return { ...related, standing: standingOf(related, grant), isHandover: above.some(isGrantee) };
+  return { ...related, availability: availabilityOf(related, grant), isHandover: above.some(isGrantee) };
 }
 
 /** Stores the request, unless another instance has been faster. */
-export async function take(request: UniqueRequest, { options }: RunningKind): Promise<UniqueRequest> {
+export async function takeValue(request: UniqueRequest, { options }: RunningKind): Promise<UniqueRequest> {
   const grant = await options.grants?.update(
     request.value,
     (present) => granteesWith(request, present),
     request.instance,
   );
-  return { ...request, standing: grant === undefined ? "taken" : standingOf(request, grant) };
+  return { ...request, availability: grant === undefined ? "taken" : availabilityOf(request, grant) };
 }
 
 /** A user's preview may lack the right to read grants. */

@@ -20,10 +20,10 @@ import type { RunningKind } from "../cache/running-kind.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import { sentencesOf } from "../status/wording.ts";
-import { unwatched } from "../timing.ts";
+import { unwatchedFinding } from "../timing.ts";
 import { deleteCopy } from "./delete-copy.ts";
 import type { UniqueRequest } from "./request-values.ts";
-import { hasLive } from "./who-may-use.ts";
+import { mayStillHaveValue } from "./who-may-use.ts";
 
 interface Applied {
   readonly context: PassContext;
@@ -37,9 +37,9 @@ export async function settleValues(applied: Applied): Promise<Findings> {
   const { parent, cause, writer, kind } = context;
   const findings: Finding[] = [];
   for (const value of kind.options.grants?.valuesOf(parent.labels[instanceLabel] ?? "") ?? []) {
-    if (cause.isWholeRender) findings.push(...(await release(value, applied)));
+    if (cause.isWholeRender) findings.push(...(await giveUpValue(value, applied)));
   }
-  const awaited = plan.requests.filter(({ standing }) => standing === "taken" || standing === "duplicate");
+  const awaited = plan.requests.filter(({ availability }) => availability === "taken" || availability === "duplicate");
   for (const request of awaited) findings.push(...(await awaitValue(request, context)));
   const values = awaited.map(({ value }) => value);
   const note = formatAwaited(parent.object, values);
@@ -51,9 +51,9 @@ export async function settleValues(applied: Applied): Promise<Findings> {
 
 async function awaitValue(request: UniqueRequest, { parent, secrets, kind }: PassContext): Promise<Findings> {
   const [{ value, child, live, yieldsMs }, { object: instance }] = [request, parent];
-  if (yieldsMs !== undefined) return [{ ...unwatched, recheckMs: yieldsMs }];
+  if (yieldsMs !== undefined) return [{ ...unwatchedFinding, recheckMs: yieldsMs }];
   const message = secrets.mask(describeValue(value));
-  if (request.standing === "duplicate") {
+  if (request.availability === "duplicate") {
     const findings: Finding[] = [{ reason: "DuplicateValue", child, message }];
     if (whenAwaited(instance, value) !== "here")
       await kind.recordEvent(instance, "Warning", "DuplicateValue", sentencesOf(findings).join());
@@ -68,25 +68,25 @@ async function awaitValue(request: UniqueRequest, { parent, secrets, kind }: Pas
 }
 
 /** Takes the children out of a grant that are neither rendered with the value nor have it in the cluster. A grantee without children is removed. */
-async function release(value: string, { plan, entries, context }: Applied): Promise<Findings> {
+async function giveUpValue(value: string, { plan, entries, context }: Applied): Promise<Findings> {
   const { parent, kind, client, signal } = context;
   const { grants } = kind.options;
   const grant = grants?.get(value);
   const grantee = grant?.grantees.find((each) => isSameInstance(each, instanceNameOf(parent.object, kind.name)));
   if (grant === undefined || grantee === undefined) return [];
   const wanted = plan.requests.flatMap((each) => (each.value === value ? formatObjectKey(each.child) : []));
-  if (grantee.isReserved && wanted.length === 0 && mayBeMarkedLater(context)) return [unwatched];
+  if (grantee.isReserved && wanted.length === 0 && mayBeMarkedLater(context)) return [unwatchedFinding];
   const stays = async (ref: ObjectRef): Promise<boolean> => {
     if (wanted.includes(formatObjectKey(ref))) return true;
-    const live = await readListed(ref, client, signal);
-    return live !== undefined && hasLive(grantee, live, grant, entries.has(formatObjectKey(ref)));
+    const live = await readGrantedChild(ref, client, signal);
+    return live !== undefined && mayStillHaveValue(grantee, live, grant, entries.has(formatObjectKey(ref)));
   };
   const kept: ObjectRef[] = [];
   for (const ref of grantee.children)
-    if (await stays(ref).catch(ifForbidden(() => isMadeBy(kind, ref)))) kept.push(ref);
+    if (await stays(ref).catch(ifForbidden(() => mayCreateResourceOf(kind, ref)))) kept.push(ref);
   if (kept.length < grantee.children.length && (kept.length > 0 || wanted.length === 0))
-    await grants?.release(grant, grantee, kept);
-  return wanted.length === 0 && kept.length > 0 ? [unwatched] : [];
+    await grants?.revoke(grant, grantee, kept);
+  return wanted.length === 0 && kept.length > 0 ? [unwatchedFinding] : [];
 }
 
 /** Whether the instance is to get a revision whose marks this pass does not know. */
@@ -99,12 +99,12 @@ function mayBeMarkedLater({ upcomingValues, kind }: PassContext): boolean {
 }
 
 /** A child that cannot be read counts as live, unless its kind no longer makes such objects. */
-export function isMadeBy({ state }: RunningKind, ref: ObjectRef): boolean {
+export function mayCreateResourceOf({ state }: RunningKind, ref: ObjectRef): boolean {
   return state.definition.spec.creates.includes(resourceNameOf(ref, state.kinds));
 }
 
 /** Reads a child that a grant lists, in a version that is served today. */
-export async function readListed(
+export async function readGrantedChild(
   ref: ObjectRef,
   client: KubeClient,
   signal: AbortSignal,

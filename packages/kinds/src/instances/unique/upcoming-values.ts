@@ -5,17 +5,17 @@ import type { Reader } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectKey } from "@slipway/objects";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import type { Revision } from "../../definition/revision.ts";
-import { hasUnmarked, showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
+import { hasUnmarkedValue, showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
 import type { KindRevisions } from "../../release/stored/revisions.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { faultOf } from "../cluster/faults.ts";
 import { type PassContext, renderContext, type UpcomingValues } from "../context.ts";
 import { isProvisional } from "../render/extent.ts";
-import { requestFor } from "../render/render-request.ts";
+import { renderRequestFor } from "../render/render-request.ts";
 import { prepareIfValid } from "../targets.ts";
 
 /** The revision that an instance is going to get, if that may have marks. */
-export function upcomingRevisionOf(
+export function nextMarkingRevision(
   running: Revision | undefined,
   { latest, stable, rollout, revisions }: KindRevisions,
   { spec }: KindDefinition,
@@ -28,42 +28,43 @@ export function upcomingRevisionOf(
 /** What a pass needs in order to take and release values. */
 export async function findUpcomingValues(next: Revision | undefined, context: PassContext): Promise<UpcomingValues> {
   const { parent, revision, kind, reader } = context;
-  const later = next && (await renderWith(next, parent.object, kind, reader));
-  const marked = markedIn(later);
-  const upcoming = marked.length === 0 ? new Map() : findUnmarked(prepareIfValid(context).targets, marked);
+  const later = next && (await renderWithRevision(next, parent.object, kind, reader));
+  const marked = childrenWithUniqueValues(later);
+  const upcoming = marked.length === 0 ? new Map() : findUnmarkedValues(prepareIfValid(context).targets, marked);
   const known = later && !isProvisional(later.rendered) ? [later.revision.name] : [];
   return { upcoming, revisions: [revision.name, ...known] };
 }
 
 /** For each present child, the values that it already has and that only the next revision marks. That revision may rename it. */
-export function findUnmarked(present: readonly Target[], marked: readonly Target[]): UpcomingValues["upcoming"] {
+export function findUnmarkedValues(present: readonly Target[], marked: readonly Target[]): UpcomingValues["upcoming"] {
   const upcoming = new Map<ObjectKey, readonly string[]>();
   for (const { key, ref, body } of marked) {
     for (const value of uniqueValuesOf(body)) {
       const earlier =
         present.find((each) => each.key === key) ??
         present.find((each) => each.ref.kind === ref.kind && showsValue(each.body, value));
-      if (earlier !== undefined && hasUnmarked(earlier.body, body, value))
+      if (earlier !== undefined && hasUnmarkedValue(earlier.body, body, value))
         upcoming.set(earlier.key, [...(upcoming.get(earlier.key) ?? []), value]);
     }
   }
   return upcoming;
 }
 
-export async function renderWith(
+export async function renderWithRevision(
   revision: Revision,
   instance: KubernetesObject,
   kind: RunningKind,
   reader: Reader,
 ): Promise<PassContext | undefined> {
-  const context = await renderContext(requestFor(instance, revision, kind), kind, { reader }).catch((error: unknown) =>
-    // Only an outage is retried. A lasting failure of the next revision must not block the present one, or other instances.
-    faultOf(error) === "outage" || kind.options.signal.aborted ? Promise.reject(error) : undefined,
+  const context = await renderContext(renderRequestFor(instance, revision, kind), kind, { reader }).catch(
+    (error: unknown) =>
+      // Only an outage is retried. A lasting failure of the next revision must not block the present one, or other instances.
+      faultOf(error) === "outage" || kind.options.signal.aborted ? Promise.reject(error) : undefined,
   );
   return context === undefined || "state" in context ? undefined : context;
 }
 
-export function markedIn(context: PassContext | undefined): readonly Target[] {
+export function childrenWithUniqueValues(context: PassContext | undefined): readonly Target[] {
   return context === undefined
     ? []
     : prepareIfValid(context).targets.filter(({ body }) => uniqueValuesOf(body).length > 0);

@@ -1,8 +1,8 @@
 import type { KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { formatGrant, type Grantee, idOf, parseGrant } from "../../record/grant.ts";
-import { hasUnmarked, withUniqueValues } from "../../record/unique-values.ts";
-import { granteesWith, hasLive, isOutsider, standingOf } from "./who-may-use.ts";
+import { formatGrant, type Grantee, instanceLabelOf, parseGrant } from "../../record/grant.ts";
+import { hasUnmarkedValue, withUniqueValues } from "../../record/unique-values.ts";
+import { availabilityOf, granteesWith, isOutsider, mayStillHaveValue } from "./who-may-use.ts";
 
 const value = "host=a.example";
 const instanceIn = (namespace: string) => ({ definition: "apps.acme.example", namespace, name: "shop" });
@@ -15,8 +15,8 @@ function route({
   host = "a.example",
   notes = [value],
   namespace = "east",
-  id = idOf(first),
-  manager = `slipway:app:${idOf(first)}`,
+  id = instanceLabelOf(first),
+  manager = `slipway:app:${instanceLabelOf(first)}`,
 } = {}) {
   const managedFields = [
     {
@@ -45,8 +45,8 @@ test.for([
   ["a listed duplicate", {}, [first, second], "duplicate"],
   ["a duplicate whose grantee has left", {}, [second], "granted"],
   ["anybody, if the grant cannot be read", { predatesMark: true }, [], "taken"],
-] as const)("the standing of %s", ([, more, grantees, standing]) => {
-  expect(standingOf({ ...wish, ...more }, { value, grantees })).toBe(standing);
+] as const)("the availability of %s", ([, more, grantees, availability]) => {
+  expect(availabilityOf({ ...wish, ...more }, { value, grantees })).toBe(availability);
 });
 
 test("a grant is written only for a new grantee or child", () => {
@@ -65,7 +65,7 @@ test.for([
   ["the child has a new owner that is not listed yet", { id: "other" }, false, true],
   ["another object has the name", { id: "other", notes: [] }, false, false],
 ] as const)("whether a value is live if %s", ([, shape, isApplied, expected]) => {
-  expect(hasLive(first, route(shape as object), { value, grantees: [first] }, isApplied)).toBe(expected);
+  expect(mayStillHaveValue(first, route(shape as object), { value, grantees: [first] }, isApplied)).toBe(expected);
 });
 
 test.for([
@@ -75,7 +75,7 @@ test.for([
   ["www.a.example", [], false],
   ["a.example", [value], false],
 ] as const)("whether a child with the host %s and the marks %j predates the mark", ([host, notes, expected]) => {
-  expect(hasUnmarked(route({ host, notes: [...notes] }), route(), value)).toBe(expected);
+  expect(hasUnmarkedValue(route({ host, notes: [...notes] }), route(), value)).toBe(expected);
 });
 
 test("a grant of a newer format makes no child an outsider", () => {

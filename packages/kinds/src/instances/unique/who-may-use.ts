@@ -3,13 +3,13 @@ import { formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway
 import { refOf } from "@slipway/objects/cluster";
 import { managedFieldsOf, treeAt } from "@slipway/objects/facts";
 import { instanceLabel } from "../../definition/names.ts";
-import { type Grant, type Grantee, type InstanceName, idOf, isSameInstance } from "../../record/grant.ts";
+import { type Grant, type Grantee, type InstanceName, instanceLabelOf, isSameInstance } from "../../record/grant.ts";
 import { showsValue, uniqueAnnotation, uniqueValuesOf } from "../../record/unique-values.ts";
 
 type Granted = Pick<Grant, "value" | "grantees">;
 
 /** An instance's wish to write a child with a value. */
-export interface Wish {
+export interface ValueWish {
   readonly instance: InstanceName;
   readonly value: string;
   readonly child: ObjectRef;
@@ -22,13 +22,13 @@ export interface Wish {
   readonly relatives?: readonly InstanceName[] | undefined;
 }
 
-export type Standing = "free" | "granted" | "duplicate" | "taken";
+export type Availability = "free" | "granted" | "duplicate" | "taken";
 
 function lists({ children }: Grantee, child: ObjectRef): boolean {
   return children.some((each) => formatObjectKey(each) === formatObjectKey(child));
 }
 
-export function standingOf(wish: Wish, grant: Granted | undefined): Standing {
+export function availabilityOf(wish: ValueWish, grant: Granted | undefined): Availability {
   if (grant === undefined) return "free";
   const { instance, value, child, live, relatives = [] } = wish;
   const hasValue = live !== undefined && (uniqueValuesOf(live).includes(value) || showsValue(live, value));
@@ -41,14 +41,18 @@ export function standingOf(wish: Wish, grant: Granted | undefined): Standing {
 }
 
 /** The grantees once the wish is granted, or `undefined` if they stay as they are. */
-export function granteesWith(wish: Wish, grant: Granted | undefined): readonly Grantee[] | undefined {
-  const [{ instance, child, isReserved }, standing, grantees] = [wish, standingOf(wish, grant), grant?.grantees ?? []];
-  if (standing === "taken") return undefined;
+export function granteesWith(wish: ValueWish, grant: Granted | undefined): readonly Grantee[] | undefined {
+  const [{ instance, child, isReserved }, availability, grantees] = [
+    wish,
+    availabilityOf(wish, grant),
+    grant?.grantees ?? [],
+  ];
+  if (availability === "taken") return undefined;
   const own = grantees.find((each) => isSameInstance(each, instance));
   if (own === undefined)
     return [
       ...grantees,
-      { ...instance, children: [child], isDuplicate: standing === "duplicate" || undefined, isReserved },
+      { ...instance, children: [child], isDuplicate: availability === "duplicate" || undefined, isReserved },
     ];
   const children = lists(own, child) ? own.children : [...own.children, child];
   if (children === own.children && (isReserved || !own.isReserved)) return undefined;
@@ -60,10 +64,16 @@ export function granteesWith(wish: Wish, grant: Granted | undefined): readonly G
  *
  * @param isApplied whether the child is known to equal a render that lacks the value
  */
-export function hasLive(grantee: Grantee, live: KubernetesObject, grant: Granted, isApplied = false): boolean {
-  const [id, isNoted] = [idOf(grantee), uniqueValuesOf(live).includes(grant.value)];
+export function mayStillHaveValue(
+  grantee: Grantee,
+  live: KubernetesObject,
+  grant: Granted,
+  isApplied = false,
+): boolean {
+  const [id, isNoted] = [instanceLabelOf(grantee), uniqueValuesOf(live).includes(grant.value)];
   const label = live.metadata.labels?.[instanceLabel];
-  if (label !== id) return isNoted && !grant.grantees.some((each) => idOf(each) === label && lists(each, refOf(live)));
+  if (label !== id)
+    return isNoted && !grant.grantees.some((each) => instanceLabelOf(each) === label && lists(each, refOf(live)));
   const isOwnNote = managedFieldsOf(live).some(
     ({ manager, fieldsV1 }) =>
       manager?.endsWith(id) && treeAt(fieldsV1, ["f:metadata", "f:annotations", `f:${uniqueAnnotation}`]),
@@ -76,6 +86,6 @@ export function isOutsider(live: KubernetesObject, { grantees }: Granted): boole
   const { namespace, labels } = live.metadata;
   const isOwner = (grantee: Grantee): boolean =>
     lists(grantee, refOf(live)) ||
-    ((!namespace || namespace === grantee.namespace) && labels?.[instanceLabel] === idOf(grantee));
+    ((!namespace || namespace === grantee.namespace) && labels?.[instanceLabel] === instanceLabelOf(grantee));
   return grantees.length > 0 && !grantees.some(isOwner);
 }

@@ -2,7 +2,7 @@
 
 import { conditionOf, type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
 import { holdsUpRollout, isReady, positionOf, templateOf, updatesInOrder } from "@slipway/objects/facts";
-import { isInitializing, isStuck, startingMs } from "./pods.ts";
+import { isInitializing, isStuckPod, startingMs } from "./pods.ts";
 
 export function mayNeedHealing(set: KubernetesObject): boolean {
   const count = (name: string): number => numberAt(set, "status", name) ?? 0;
@@ -36,7 +36,7 @@ export function findFailedPod(
     return (
       lower.every((each) => templateOf(each) === update) &&
       rest.every((each) => templateOf(each) === current && !isReady(each)) &&
-      (isStuck(pod) || (unreadyMsOf(pod, nowMs) >= startingMs && !isInitializing(pod))) &&
+      (isStuckPod(pod) || (unreadyMsOf(pod, nowMs) >= startingMs && !isInitializing(pod))) &&
       isOlderThanSpec(pod, set)
     );
   });

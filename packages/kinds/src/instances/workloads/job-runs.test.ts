@@ -28,9 +28,9 @@ test.for<[string, Scene, boolean]>([
   ["an edit whose render is unfinished", { ...edit, cause: { isWholeRender: false } }, false],
   ["a restore", { ...edit, cause: { isFirst: true } }, false],
   ["an edit, if the chart gives it a fixed name", { ...edit, rendered: charts("b", []) }, false],
-  ["an edit, if an earlier release has made it", { ...edit, records: [recordOf(job)] }, false],
-  ["a revision, if an earlier release has made it", { ...revision, records: [recordOf(job)] }, true],
-])("whether a chart's Job that is named by the release's revision runs again after %s", ([, scene, isDue]) => {
+  ["an edit, if an earlier version has made it", { ...edit, records: [recordOf(job)] }, false],
+  ["a revision, if an earlier version has made it", { ...revision, records: [recordOf(job)] }, true],
+])("whether a chart's Job that is named by the Helm release's revision runs again after %s", ([, scene, isDue]) => {
   expect(isDueAgain(target, job, fakePass({ ...before, records, ...scene }))).toBe(isDue);
 });
 

@@ -31,7 +31,7 @@ export async function activePodsOf(
 }
 
 /** Whether a pod cannot be scheduled, or has a container that cannot start or keeps ending. */
-export function isStuck(pod: KubernetesObject): boolean {
+export function isStuckPod(pod: KubernetesObject): boolean {
   const containers = ["initContainerStatuses", "containerStatuses"].flatMap((list) => objectsAt(pod, "status", list));
   return (
     conditionOf(pod, "PodScheduled")?.reason === "Unschedulable" ||

@@ -4,10 +4,10 @@ import { readinessOf } from "@slipway/deploy";
 import { formatReference, type KubernetesObject, numberAt, objectsAt, textAt, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isJob, remedy, runsToEnd } from "@slipway/objects/facts";
-import { argumentsFor } from "../../record/kubectl-arguments.ts";
+import { kubectlArgumentsFor } from "../../record/kubectl-arguments.ts";
 import type { PassContext } from "../context.ts";
 import type { Wait } from "../timing.ts";
-import { activePodsOf, isStuck, startingMs } from "./pods.ts";
+import { activePodsOf, isStuckPod, startingMs } from "./pods.ts";
 
 /** Returns `undefined` unless the object is a Job or Pod that is at work, and within its deadline. */
 export async function waitForPredecessor(live: KubernetesObject, context: PassContext): Promise<Wait | undefined> {
@@ -18,7 +18,7 @@ export async function waitForPredecessor(live: KubernetesObject, context: PassCo
   const isRunning = live.kind === "Pod" ? hasRunningContainer(live) : await isAtWork(live, context);
   if (!isRunning) return undefined;
   const fact = "it is still running, and its successor starts when it has finished";
-  const message = `${formatReference(refOf(live))}: ${fact}. To end it now: ${remedy("DeleteJobOrPod", argumentsFor(live))}`;
+  const message = `${formatReference(refOf(live))}: ${fact}. To end it now: ${remedy("DeleteJobOrPod", kubectlArgumentsFor(live))}`;
   return { message, hasFailed: false, live, recheckMs };
 }
 
@@ -38,7 +38,7 @@ async function isAtWork(job: KubernetesObject, context: PassContext): Promise<bo
   const pods = await activePodsOf(job, context);
   return (
     pods.length < count("active") ||
-    pods.some((pod) => (!isStuck(pod) && !hasNotStarted(pod, nowMs)) || hasRunningContainer(pod))
+    pods.some((pod) => (!isStuckPod(pod) && !hasNotStarted(pod, nowMs)) || hasRunningContainer(pod))
   );
 }
 

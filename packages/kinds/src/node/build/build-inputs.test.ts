@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { build } from "rolldown";
 import { beforeEach, expect, test } from "vitest";
 import { BuildInputs } from "./build-inputs.ts";
-import { type Facts, FileFacts } from "./file-facts.ts";
+import { FileFacts, type RecordedFileFacts } from "./file-facts.ts";
 
 /** A number is a module that exports it, `-> PATH` a link, an object JSON, and `null` a deletion. */
 type Files = Record<string, number | string | object | null>;
@@ -110,7 +110,7 @@ test.each<[string, string, Files, Files]>([
   ],
 ])("%s changes the bundle, and is noticed", async (_, specifier, files, change) => {
   const { code, inputs } = await bundle(specifier, files);
-  const facts = inputs.finish() as Facts;
+  const facts = inputs.finish() as RecordedFileFacts;
   write({ ...files, "k/other.ts": 1, "node_modules/other/index.js": 1 });
   expect(new FileFacts().confirms(facts)).toBe(true);
   expect((await bundle(specifier, change)).code).not.toBe(code);
@@ -128,7 +128,7 @@ test.each<[string, Files]>([
 
 test("a build has no facts if a file may have been changed and changed back", async () => {
   const { inputs } = await bundle("./x", { "k/x.js": 1 });
-  const rewrite = (): Facts | undefined => {
+  const rewrite = (): RecordedFileFacts | undefined => {
     write({ "k/x.js": 1 });
     return inputs.finish();
   };

@@ -6,7 +6,7 @@ import { readFileSync, realpathSync, statSync } from "node:fs";
 import { delimiter, dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { isJsonObject, type JsonObject, type JsonValue, objectAt } from "@slipway/objects";
 import type { Plugin } from "rolldown";
-import { type Facts, FileFacts, once } from "./file-facts.ts";
+import { computeOnce, FileFacts, type RecordedFileFacts } from "./file-facts.ts";
 
 /** A package.json or a tsconfig.json. */
 interface Settings {
@@ -23,7 +23,7 @@ interface Scope {
 /** What one build depends on. */
 export class BuildInputs {
   readonly #files: FileFacts;
-  readonly #facts: Facts = { content: {}, candidates: {} };
+  readonly #facts: RecordedFileFacts = { content: {}, candidates: {} };
   readonly #startedAt = Date.now();
   readonly #settings = new Map<string, Settings | undefined>();
   readonly #scopes = new Map<string, Scope>();
@@ -48,7 +48,7 @@ export class BuildInputs {
   }
 
   /** Returns `undefined` if an input is unknown, or has changed during the build, even if it was changed back. */
-  finish(): Facts | undefined {
+  finish(): RecordedFileFacts | undefined {
     this.#try(() => {
       const read = Object.entries(this.#facts.content).filter(([, digest]) => digest !== "");
       if (read.some(([file]) => Math.floor(statSync(file).ctimeMs) > this.#startedAt)) this.#isComplete = false;
@@ -148,7 +148,7 @@ export class BuildInputs {
   }
 
   #read(file: string): Settings | undefined {
-    return once(this.#settings, file, () =>
+    return computeOnce(this.#settings, file, () =>
       this.#addContent(file)
         ? { folder: dirname(file), json: parseWithComments(readFileSync(file, "utf8")) }
         : undefined,

@@ -8,7 +8,7 @@ import { byCodeUnit } from "@slipway/objects";
 import type { OutputChunk, Plugin, RolldownLog } from "rolldown";
 import { compressCode } from "../../definition/packed-code.ts";
 import type { BuildInputs } from "./build-inputs.ts";
-import { contextMembers } from "./context-members.ts";
+import { contextFields } from "./context-fields.ts";
 import { KindError } from "./kind-error.ts";
 import { ownCode, ownFile } from "./own-code.ts";
 import { describeUnknownExtension, textFiles, textModuleTypes } from "./text-files.ts";
@@ -42,10 +42,10 @@ export async function bundleModule(module: string, inputs: BuildInputs, keepsRol
   const files = new Set([module]);
   const problems: RolldownLog[] = [];
   const mayDefineKind = (id: string, code: string): boolean =>
-    isAuthors(id, folder) || /["']@?slipway\/kinds["']/.test(code);
+    isAuthorsFile(id, folder) || /["']@?slipway\/kinds["']/.test(code);
   const kindPackages = new Set<string | undefined>();
   let [writesHooks, addsDependencies] = [false, false];
-  const context = contextMembers(mayDefineKind);
+  const context = contextFields(mayDefineKind);
   const chunk = await build({
     input: ENTRY,
     cwd: folder,
@@ -69,10 +69,11 @@ export async function bundleModule(module: string, inputs: BuildInputs, keepsRol
       },
       context.plugin,
       !keepsRollout && withoutRollout(mayDefineKind),
-      { name: "files", load: (id) => void (isAuthors(id, folder) && files.add(id)) },
+      { name: "files", load: (id) => void (isAuthorsFile(id, folder) && files.add(id)) },
       textFiles(problems),
     ],
-    onLog: (_, log) => void (log.code === "UNRESOLVED_IMPORT" && isAuthors(log.id ?? "", folder) && problems.push(log)),
+    onLog: (_, log) =>
+      void (log.code === "UNRESOLVED_IMPORT" && isAuthorsFile(log.id ?? "", folder) && problems.push(log)),
     write: false,
     output: {
       format: "iife",
@@ -124,7 +125,7 @@ export async function bundleModule(module: string, inputs: BuildInputs, keepsRol
       ...(writesHooks ? ["hook"] : []),
       ...(addsDependencies ? ["addDependency"] : []),
       ...(context.hasSecretOptions() ? ["secret with options"] : []),
-      ...context.found().map((member) => `context.${member}`),
+      ...context.found().map((field) => `context.${field}`),
       ...(chunk.moduleIds.some((id) => extname(id) in textModuleTypes) ? ["import of text"] : []),
     ],
   };
@@ -188,7 +189,7 @@ export function sandboxModules(module: string): Plugin {
   };
 }
 
-export function isAuthors(file: string, folder: string): boolean {
+export function isAuthorsFile(file: string, folder: string): boolean {
   if (file.includes("\0") || file === "") return false;
   const [, part = ""] = relative(resolve(ownCode, "../.."), file).split(sep);
   const isSlipways = file.startsWith(resolve(ownCode, "../..") + sep) && /^(?:src|dist)$/.test(part);
@@ -223,7 +224,7 @@ function pack(text: string): Buffer {
 function nameOfSource(source: string, folder: string, packages: ReadonlySet<string | undefined>): string | undefined {
   if (!/\.\w+$/.test(source) || source.includes("builtin:")) return undefined;
   const file = resolve(folder, source);
-  if (isAuthors(file, folder)) return source;
+  if (isAuthorsFile(file, folder)) return source;
   const name = packageOf(file);
   if (name === undefined || !packages.has(name) || /^(?:slipway$|@slipway\/)/.test(name)) return undefined;
   return file.replaceAll(sep, "/").replace(/.*\/node_modules\//, "");
@@ -249,7 +250,7 @@ function authorsMap({ map }: OutputChunk, folder: string, packages: ReadonlySet<
 function largestPackages({ modules }: OutputChunk, folder: string): string[] {
   const sizes = new Map<string, number>();
   for (const [id, { renderedLength }] of Object.entries(modules)) {
-    const name = isAuthors(id, folder) ? relative(folder, id) : (packageOf(id) ?? "slipway");
+    const name = isAuthorsFile(id, folder) ? relative(folder, id) : (packageOf(id) ?? "slipway");
     sizes.set(name, (sizes.get(name) ?? 0) + renderedLength);
   }
   const largest = [...sizes].sort(([, a], [, b]) => b - a).slice(0, 5);

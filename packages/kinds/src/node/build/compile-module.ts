@@ -5,7 +5,7 @@ import { Thread } from "../sandbox/thread.ts";
 import { BuildInputs } from "./build-inputs.ts";
 import { type Bundle, bundleModule } from "./bundle.ts";
 import { readCached, writeCached } from "./cache.ts";
-import type { Facts, FileFacts } from "./file-facts.ts";
+import type { FileFacts, RecordedFileFacts } from "./file-facts.ts";
 import { KindError } from "./kind-error.ts";
 
 interface CompiledModule extends Bundle {
@@ -14,7 +14,7 @@ interface CompiledModule extends Bundle {
 }
 
 interface Entry {
-  readonly facts: Facts;
+  readonly facts: RecordedFileFacts;
   readonly compiled: CompiledModule;
 }
 

@@ -5,7 +5,7 @@ import { byCodeUnit } from "@slipway/objects";
 import { groupBy } from "@slipway/objects/facts";
 
 /** Answers of {@link FileFacts}, by path. */
-export type Facts = Readonly<Record<"content" | "candidates", Record<string, string>>>;
+export type RecordedFileFacts = Readonly<Record<"content" | "candidates", Record<string, string>>>;
 
 interface Folder {
   readonly realPath: string;
@@ -23,13 +23,17 @@ export class FileFacts {
 
   /** A digest of the file's bytes. */
   content(path: string): string {
-    return once(this.#contents, path, () => unlessAbsent(() => hash("sha256", readFileSync(path), "base64")) ?? "");
+    return computeOnce(
+      this.#contents,
+      path,
+      () => unlessAbsent(() => hash("sha256", readFileSync(path), "base64")) ?? "",
+    );
   }
 
   /** The real paths of the files and folders that an import of `path` may mean, with any extension of code. */
   candidates(path: string): string {
-    return once(this.#candidates, path, () => {
-      const folder = once(this.#folders, dirname(path), () => unlessAbsent(() => readFolder(dirname(path))));
+    return computeOnce(this.#candidates, path, () => {
+      const folder = computeOnce(this.#folders, dirname(path), () => unlessAbsent(() => readFolder(dirname(path))));
       const found = folder?.byStem.get(stemOf(basename(path)))?.map((entry) => {
         const file = join(folder.realPath, entry.name);
         if (entry.isSymbolicLink()) return `${file} -> ${unlessAbsent(() => realpathSync.native(file))}`;
@@ -39,7 +43,7 @@ export class FileFacts {
     });
   }
 
-  confirms(facts: Facts): boolean {
+  confirms(facts: RecordedFileFacts): boolean {
     try {
       return (["content", "candidates"] as const).every((sort) =>
         Object.entries(facts[sort]).every(([path, answer]) => this[sort](path) === answer),
@@ -72,7 +76,7 @@ function unlessAbsent<Value>(read: () => Value): Value | undefined {
   }
 }
 
-export function once<Value>(known: Map<string, Value>, key: string, compute: () => Value): Value {
+export function computeOnce<Value>(known: Map<string, Value>, key: string, compute: () => Value): Value {
   if (!known.has(key)) known.set(key, compute());
   return known.get(key) as Value;
 }

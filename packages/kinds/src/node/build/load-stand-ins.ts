@@ -3,7 +3,7 @@ import { basename, dirname } from "node:path";
 import { compileFunction } from "node:vm";
 import type { Plugin } from "rolldown";
 import type { StandIn } from "../../author/stand-in.ts";
-import { BUILTIN, describeProblem, isAuthors, resolution, sandboxModules, testingEntries } from "./bundle.ts";
+import { BUILTIN, describeProblem, isAuthorsFile, resolution, sandboxModules, testingEntries } from "./bundle.ts";
 import { KindError } from "./kind-error.ts";
 import { ownFile } from "./own-code.ts";
 import { textModuleTypes } from "./text-files.ts";
@@ -41,7 +41,7 @@ export async function loadStandIns(
     plugins: [
       standInModules,
       sandboxModules(module),
-      { name: "files", load: (id) => void (isAuthors(id, folder) && files.add(id)) },
+      { name: "files", load: (id) => void (isAuthorsFile(id, folder) && files.add(id)) },
     ],
     onLog: () => {},
     write: false,

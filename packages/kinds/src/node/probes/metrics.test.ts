@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { problemsOf } from "../../controller/definitions/instance-problems.ts";
+import { instanceProblemsOf } from "../../controller/definitions/instance-problems.ts";
 import { ControllerMetrics } from "./metrics.ts";
 
 test("the metrics name 100 instances, and one tenant's many do not hide another's", async () => {
@@ -12,7 +12,7 @@ test("the metrics name 100 instances, and one tenant's many do not hide another'
   const well = { key: "z/web", namespace: "z", reason: "Ready", isStalled: false };
   let all = [...many, well, { ...well, key: "z/db", failing: [{ condition: "Backup", reason: "Failed" }] }];
   const { registry } = new ControllerMetrics(() => [
-    { definition: "d", queueLength: 0, instances: new Map(), problems: problemsOf(all) },
+    { definition: "d", queueLength: 0, instances: new Map(), problems: instanceProblemsOf(all) },
   ]);
   const text = await registry.metrics();
   expect(text.match(/^slipway_kinds_instance_problem\{/gm)).toHaveLength(100);

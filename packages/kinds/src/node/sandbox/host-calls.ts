@@ -21,7 +21,7 @@ const MAX_LOG_LINES = 100;
 const urlParts = "href origin protocol username password host hostname port pathname search hash".split(" ");
 
 /** What a render did, apart from its result. */
-export interface Effects {
+export interface SideEffects {
   readonly generated: Map<string, string>;
   readonly logs: string[];
   /** The calls of `observed`, by their keys. */
@@ -35,7 +35,7 @@ export interface Effects {
 /** Answers a bundle's calls. Arguments are whatever the bundle sent, so each call must be safe with any JSON. */
 export function createAnswerer(
   input: RenderInput | undefined,
-  effects: Effects,
+  effects: SideEffects,
   findFrames: (stack: string) => Frame[],
 ): (request: string) => string {
   const calls: HostCalls = {
@@ -81,7 +81,7 @@ export function toJson(value: unknown): string {
   try {
     return JSON.stringify(value);
   } catch {
-    return JSON.stringify(value, (_, member) => (typeof member === "bigint" ? Number(member) : member));
+    return JSON.stringify(value, (_, field) => (typeof field === "bigint" ? Number(field) : field));
   }
 }
 
@@ -90,7 +90,7 @@ type InstanceCalls = Pick<
   "secret" | "secretWithOptions" | "observed" | "lookup" | "list" | "read" | "chart" | "askChart"
 >;
 
-function instanceCalls(input: RenderInput, effects: Effects): InstanceCalls {
+function instanceCalls(input: RenderInput, effects: SideEffects): InstanceCalls {
   const secret = secretCalls(input, effects.generated);
   return {
     secret: (key) => secret(key, {}),
@@ -105,16 +105,16 @@ function instanceCalls(input: RenderInput, effects: Effects): InstanceCalls {
       return child.apiVersion.split("/").at(-1) === version ? child : read(question)[0];
     },
     read,
-    chart: (digest, release) => input.answers?.[keyOfQuestion(chartQuestion(digest, release))],
-    askChart(digest, release, archive, label) {
-      const { releaseName, namespace, values } = release;
+    chart: (digest, helmRelease) => input.answers?.[keyOfQuestion(chartQuestion(digest, helmRelease))],
+    askChart(digest, helmRelease, archive, label) {
+      const { releaseName, namespace, values } = helmRelease;
       const chart = { releaseName, namespace, values, archive, label };
       for (const [name, text] of Object.entries(chart)) {
         if (typeof text !== "string") throw new Error(`the ${name} of a chart must be a string.`);
       }
       if (effects.needs === undefined && effects.unanswered === undefined) {
-        effects.unanswered = chartQuestion(digest, release);
-        effects.chart = release.hasTests === true ? { ...chart, hasTests: true } : chart;
+        effects.unanswered = chartQuestion(digest, helmRelease);
+        effects.chart = helmRelease.hasTests === true ? { ...chart, hasTests: true } : chart;
       }
       throw new Error("The chart has not been rendered yet.");
     },
@@ -157,11 +157,11 @@ function instanceCalls(input: RenderInput, effects: Effects): InstanceCalls {
   }
 }
 
-function chartQuestion(digest: string, release: ChartRelease): Question {
+function chartQuestion(digest: string, helmRelease: ChartRelease): Question {
   return {
     sort: "chart",
     input: createHash("sha256")
-      .update(JSON.stringify([digest, release]))
+      .update(JSON.stringify([digest, helmRelease]))
       .digest("hex")
       .slice(0, 24),
   };

@@ -5,7 +5,7 @@ import type { Rendering } from "../../guest/protocol.ts";
 import { withUniqueValues } from "../../record/unique-values.ts";
 import type { Renderer, RenderInput, RenderResult } from "../../render/renderer.ts";
 import type { ChartRenderer } from "../helm/chart-renderer.ts";
-import type { Effects } from "./host-calls.ts";
+import type { SideEffects } from "./host-calls.ts";
 import { Threads } from "./threads.ts";
 
 export type { Renderer, RenderInput, RenderResult } from "../../render/renderer.ts";
@@ -57,7 +57,7 @@ export function createRenderer({ log, warmsUp }: RendererOptions = {}): Renderer
         return { outcome: "failed", message: mask(outcome.failure), ...(isNotAllowed && { isNotAllowed }) };
       }
       try {
-        return resultOf(JSON.parse(outcome.text), input, effects as Effects, mask);
+        return resultOf(JSON.parse(outcome.text), input, effects as SideEffects, mask);
       } catch {
         return { outcome: "failed", message: "the render's result is not a list of objects and a status." };
       }
@@ -89,7 +89,7 @@ export function createRenderer({ log, warmsUp }: RendererOptions = {}): Renderer
 
 /** The first render reports a sandbox that cannot start. */
 function warmUp(threads: Threads): void {
-  const bundle = gzipSync("for (let turn = 0; turn < 50000; turn++);").toString("base64");
+  const bundle = gzipSync("for (let step = 0; step < 50000; step++);").toString("base64");
   threads.run({ revision: "warm-up", code: { bundle } }).catch(() => {});
 }
 
@@ -97,7 +97,7 @@ function warmUp(threads: Threads): void {
 function resultOf(
   { children, status, needs, verdicts = [], used, selections }: Rendering,
   { name: instance, hasPlaceholders }: RenderInput,
-  effects: Effects,
+  effects: SideEffects,
   mask: (text: string) => string,
 ): RenderResult {
   const isUnusable = (value: Rendering["status"]): boolean => !isJsonObject(value) || nestsDeeperThan(value, 200);
@@ -116,7 +116,7 @@ function resultOf(
     Object.assign(compiled[index] as Compiled, { dependsOn: dependsOn.flatMap((other) => compiled[other] ?? []) });
   }
   const generated = Object.fromEntries(effects.generated);
-  const metadata = (["labels", "annotations"] as const).filter((member) => used?.includes(member) ?? true);
+  const metadata = (["labels", "annotations"] as const).filter((field) => used?.includes(field) ?? true);
   return {
     outcome: "rendered",
     children: compiled,

@@ -1,16 +1,16 @@
 import type { KindCode } from "../../definition/kind-definition.ts";
 import type { RenderInput } from "../../render/renderer.ts";
-import type { Effects } from "./host-calls.ts";
+import type { SideEffects } from "./host-calls.ts";
 
 /** A message to a sandbox thread. Without `input`, it asks for the module's description. */
-export interface Job {
+export interface SandboxJob {
   readonly revision: string;
   readonly code: KindCode;
   readonly input?: RenderInput | undefined;
 }
 
 /** A job as it is sent. The bundle and its source map are large, so they are left out while they stay the same. */
-export interface JobMessage extends Omit<Job, "code"> {
+export interface JobMessage extends Omit<SandboxJob, "code"> {
   readonly code: Partial<KindCode>;
   /** Whether the sender is new to the worker, so that the names of earlier revisions mean nothing to it. */
   readonly isFirst: boolean;
@@ -19,7 +19,7 @@ export interface JobMessage extends Omit<Job, "code"> {
 /** What a worker says about a job: `loaded` once its revision is ready to be called, and then the result. */
 export type WorkerMessage = "loaded" | JobResult;
 
-export type JobResult = { readonly effects?: Effects } & (
+export type JobResult = { readonly effects?: SideEffects } & (
   | { readonly text: string }
   | {
       readonly failure: string;

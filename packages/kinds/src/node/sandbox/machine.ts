@@ -42,18 +42,18 @@ type Exported =
 type QuickJs = Record<`_QTS_${Exported}` | "_malloc" | "_free", (...args: number[]) => Pointer> & { callbacks: object };
 
 /** All state of a machine. It can be restored in any other. */
-export interface Snapshot {
+export interface MachineSnapshot {
   readonly context: Pointer;
   readonly parts: readonly { readonly at: number; readonly bytes: Uint8Array }[];
 }
 
-export interface Run {
+export interface RunOptions {
   /** The work allowed, in interrupt checks. QuickJS makes one for every 10,000 calls and jumps. */
   readonly checks: number;
   answer(request: string): string;
 }
 
-export type Ending =
+export type RunResult =
   | { readonly ended: "returned"; readonly text: string }
   | { readonly ended: "threw" | "work" | "memory"; readonly thrown: Thrown };
 
@@ -68,7 +68,7 @@ export class Machine {
   #memory!: Buffer;
   #heapStart = 0;
   #context: Pointer = 0;
-  #run: Run | undefined;
+  #run: RunOptions | undefined;
   #checksLeft = 0;
   #isOutOfMemory = false;
 
@@ -100,7 +100,7 @@ export class Machine {
   }
 
   /** Evaluates a bundle. The machine must be new. */
-  load(code: string, run: Run): Ending {
+  load(code: string, run: RunOptions): RunResult {
     const js = this.#quickJs;
     const runtime = js._QTS_NewRuntime();
     js._QTS_RuntimeSetMaxStackSize(runtime, MIB);
@@ -118,7 +118,7 @@ export class Machine {
   }
 
   /** Only for a machine that has done nothing but `load`, so that the heap ends where the zeros begin. */
-  snapshot(): Snapshot {
+  snapshot(): MachineSnapshot {
     const zeros = Buffer.alloc(PAGE);
     let end = this.#memory.length;
     while (zeros.equals(this.#memory.subarray(end - PAGE, end))) end -= PAGE;
@@ -128,7 +128,7 @@ export class Machine {
   }
 
   /** Calls the bundle in the state of `snapshot`. */
-  call(snapshot: Snapshot, request: string, run: Run): Ending {
+  call(snapshot: MachineSnapshot, request: string, run: RunOptions): RunResult {
     for (const { at, bytes } of snapshot.parts) this.#memory.set(bytes, at);
     const js = this.#quickJs;
     const { context } = snapshot;
@@ -141,7 +141,7 @@ export class Machine {
     });
   }
 
-  #guard(run: Run, work: () => Pointer): Ending {
+  #guard(run: RunOptions, work: () => Pointer): RunResult {
     this.#run = run;
     this.#checksLeft = run.checks;
     let thrown: Thrown = {};
@@ -166,7 +166,7 @@ export class Machine {
   #answer(args: Pointer): Pointer {
     const js = this.#quickJs;
     const request = this.#read(js._QTS_GetString(this.#context, js._QTS_ArgvGetJSValueConstPointer(args, 0)));
-    const answer = (this.#run as Run).answer(request);
+    const answer = (this.#run as RunOptions).answer(request);
     // The engine does not see the host's work.
     this.#checksLeft -= 0.02 + (request.length + answer.length) / 50_000;
     return this.#string(answer);

@@ -100,6 +100,6 @@ function generate({ format = "alphanumeric", length, bytes }: SecretOptions, see
 }
 
 function formatCall(key: string, options: SecretOptions): string {
-  const members = Object.entries(options).map(([name, value]) => `${name}: ${JSON.stringify(value)}`);
-  return `secret(${JSON.stringify(key)}${members.length === 0 ? "" : `, { ${members.join(", ")} }`})`;
+  const fields = Object.entries(options).map(([name, value]) => `${name}: ${JSON.stringify(value)}`);
+  return `secret(${JSON.stringify(key)}${fields.length === 0 ? "" : `, { ${fields.join(", ")} }`})`;
 }

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
-import type { Job, JobMessage, JobResult, WorkerMessage } from "./job.ts";
+import type { JobMessage, JobResult, SandboxJob, WorkerMessage } from "./job.ts";
 import type { Engine } from "./machine.ts";
 
 declare const WebAssembly: { compile(bytes: Uint8Array): Promise<object> };
@@ -22,7 +22,7 @@ let prepared: Promise<readonly [URL, Engine]> | undefined;
 export class Thread {
   #worker: Promise<Worker> | undefined;
   /** The code of the worker's previous job. */
-  #code: Job["code"] | undefined;
+  #code: SandboxJob["code"] | undefined;
   /** Whether the worker has answered its last job within the limits. */
   #isReusable = false;
 
@@ -33,7 +33,7 @@ export class Thread {
   }
 
   /** @param onLoaded Called once the worker has started and has loaded the revision. */
-  async run(job: Job, onLoaded?: () => void): Promise<JobResult> {
+  async run(job: SandboxJob, onLoaded?: () => void): Promise<JobResult> {
     this.#isReusable = false;
     this.#worker ??= takeSpare() ?? start();
     const worker = await this.#worker;

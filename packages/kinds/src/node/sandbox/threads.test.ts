@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { Job, JobResult } from "./job.ts";
+import type { JobResult, SandboxJob } from "./job.ts";
 import { Threads } from "./threads.ts";
 
 beforeEach(() => void vi.useFakeTimers());
@@ -11,7 +11,7 @@ function start(loadMs: (thread: number) => number = () => 0) {
   let created = 0;
   const threads = new Threads(() => {
     let [stop, waitMs] = [() => {}, loadMs(created++)];
-    const run = ({ input }: Job, onLoaded?: () => void) =>
+    const run = ({ input }: SandboxJob, onLoaded?: () => void) =>
       new Promise<JobResult>((resolve) => {
         stop = () => resolve({ failure: "stopped", isOverLimit: true });
         const call = () => {

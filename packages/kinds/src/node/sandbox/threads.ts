@@ -1,4 +1,4 @@
-import type { Job, JobResult } from "./job.ts";
+import type { JobResult, SandboxJob } from "./job.ts";
 import { Thread } from "./thread.ts";
 
 const MAX_THREADS = 3;
@@ -16,7 +16,7 @@ const MAX_STRIKES = 3;
 type Runner = Pick<Thread, "run" | "stop">;
 
 interface Task {
-  readonly job: Job;
+  readonly job: SandboxJob;
   /** Its revision, its namespace with that revision, and its instance with that revision. */
   readonly keys: readonly [string, string, string];
   /** `overdue`: it began as a quick job, and may have to give its thread to another. */
@@ -41,7 +41,7 @@ export class Threads implements AsyncDisposable {
     this.#createThread = createThread;
   }
 
-  run(job: Job): Promise<JobResult> {
+  run(job: SandboxJob): Promise<JobResult> {
     const namespace = `${job.revision}/${job.input?.namespace || `/${job.input?.name}`}`;
     const keys = [job.revision, namespace, `${namespace}/${job.input?.name}`] as const;
     return new Promise((settle) => {

@@ -4,9 +4,9 @@ import { parentPort, workerData } from "node:worker_threads";
 import { gunzipSync } from "node:zlib";
 import { type GuestRequest, NOT_ALLOWED } from "../../guest/protocol.ts";
 import { createFrameFinder, type Frame } from "./author-frames.ts";
-import { createAnswerer, type Effects, toJson } from "./host-calls.ts";
-import type { Job, JobMessage, JobResult, WorkerMessage } from "./job.ts";
-import { type Ending, type Engine, HEAP_MIB, Machine, type Snapshot } from "./machine.ts";
+import { createAnswerer, type SideEffects, toJson } from "./host-calls.ts";
+import type { JobMessage, JobResult, SandboxJob, WorkerMessage } from "./job.ts";
+import { type Engine, HEAP_MIB, Machine, type MachineSnapshot, type RunResult } from "./machine.ts";
 
 /** About a second of ordinary code. */
 const RENDER_CHECKS = 2000;
@@ -22,7 +22,7 @@ const storedRefusal = /(?:^|: )lookup cannot read /;
 
 type FrameFinder = (stack: string) => Frame[];
 type Loaded = { readonly size: number } & (
-  | { readonly snapshot: Snapshot; readonly findFrames: FrameFinder }
+  | { readonly snapshot: MachineSnapshot; readonly findFrames: FrameFinder }
   | { readonly refusal: JobResult }
 );
 
@@ -34,8 +34,8 @@ const engine = workerData as Engine;
 const revisions = new Map<string, Loaded>();
 let machine: Machine | undefined;
 /** The last code that has loaded without printing anything. Loading it under another name would give the same. */
-let lastLoad: { readonly code: Job["code"]; readonly loaded: Loaded } | undefined;
-let latest: Job["code"] = { bundle: "" };
+let lastLoad: { readonly code: SandboxJob["code"]; readonly loaded: Loaded } | undefined;
+let latest: SandboxJob["code"] = { bundle: "" };
 
 parentPort?.on("message", ({ code, isFirst, ...job }: JobMessage) => {
   if (isFirst) revisions.clear();
@@ -43,7 +43,7 @@ parentPort?.on("message", ({ code, isFirst, ...job }: JobMessage) => {
   void answer({ ...job, code: latest });
 });
 
-async function answer(job: Job): Promise<void> {
+async function answer(job: SandboxJob): Promise<void> {
   const outcome = await run(job).catch((error) => ({
     failure: `the code cannot be loaded: ${(error as Error).message}`,
     isOverLimit: false,
@@ -51,10 +51,10 @@ async function answer(job: Job): Promise<void> {
   parentPort?.postMessage(outcome);
 }
 
-async function run(job: Job): Promise<JobResult> {
+async function run(job: SandboxJob): Promise<JobResult> {
   const { code, input } = job;
   const revision = `${job.revision} ${code.sourceMap}`; // lines that move make no new revision
-  const effects: Effects = { generated: new Map(), logs: [], observed: new Map() };
+  const effects: SideEffects = { generated: new Map(), logs: [], observed: new Map() };
   const loaded = revisions.get(revision) ?? (await load(job, effects));
   keep(revision, loaded);
   if ("refusal" in loaded) return loaded.refusal;
@@ -81,7 +81,7 @@ async function run(job: Job): Promise<JobResult> {
   return { ...resultOf(ending, "the render", loaded.findFrames), effects };
 }
 
-async function load({ code }: Job, effects: Effects): Promise<Loaded> {
+async function load({ code }: SandboxJob, effects: SideEffects): Promise<Loaded> {
   if (lastLoad?.code.bundle === code.bundle && lastLoad.code.sourceMap === code.sourceMap) return lastLoad.loaded;
   const findFrames = createFrameFinder(code.sourceMap === undefined ? undefined : unpack(code.sourceMap));
   machine = await Machine.create(engine);
@@ -111,7 +111,7 @@ function unpack(packed: string): string {
   return gunzipSync(Buffer.from(packed, "base64"), { maxOutputLength: MAX_UNPACKED_BYTES }).toString();
 }
 
-function resultOf(ending: Ending, activity: string, findFrames: FrameFinder): JobResult {
+function resultOf(ending: RunResult, activity: string, findFrames: FrameFinder): JobResult {
   if (ending.ended === "returned") return { text: ending.text };
   const { name = "Error", message = "", stack = "" } = ending.thrown;
   const fact = {

@@ -17,7 +17,7 @@ import { withSyncOptions } from "../../definition/argo-cd.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
 import { countInstances } from "../../definition/names.ts";
 import { publicationOf } from "../../definition/publication.ts";
-import { accounts } from "../../definition/rights-finalizer.ts";
+import { serviceAccountKind } from "../../definition/rights-finalizer.ts";
 import { ifForbidden } from "../../instances/cluster/faults.ts";
 import { instanceKindOf, isKindDefinition } from "../../operations/definitions.ts";
 import { withoutPodRight } from "../../operations/pod-right.ts";
@@ -87,7 +87,9 @@ async function findSyncers(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Syncer>> {
   const readAccount = (name: string): Promise<KubernetesObject | undefined> =>
-    client.get({ ...accounts, namespace: kindsNamespace, name }, { signal }).catch(ifForbidden(() => undefined));
+    client
+      .get({ ...serviceAccountKind, namespace: kindsNamespace, name }, { signal })
+      .catch(ifForbidden(() => undefined));
   const signs = await Promise.all(names.map((name) => live.find((each) => nameOf(each) === name) ?? readAccount(name)));
   const [usual] = signs.flatMap((sign) => (sign && syncerOf(sign)) ?? []);
   return new Map(

@@ -10,7 +10,7 @@ import { resourceName, resourceOf } from "../../instances/cache/resources.ts";
 import type { KindState, RunningKind } from "../../instances/cache/running-kind.ts";
 import { isForgettable } from "../../instances/prune/left-behind.ts";
 import { renderInstance } from "../../instances/render/render-instance.ts";
-import { requestFor } from "../../instances/render/render-request.ts";
+import { renderRequestFor } from "../../instances/render/render-request.ts";
 import { recordedChildren } from "../../record/children.ts";
 import { revisionFor } from "../../release/decide/assignment.ts";
 import { isPaused } from "../../release/stored/instance.ts";
@@ -18,7 +18,7 @@ import { assignmentOf } from "../../release/stored/revisions.ts";
 import { inPages } from "../instances/preview-instances.ts";
 
 /** An instance needs an entry that the definition lacks. */
-export interface Need {
+export interface NeededRight {
   readonly right: Right;
   readonly by: "child" | "leftChild" | "code" | "pausedCode";
   /** The child, or else the instance. */
@@ -29,20 +29,20 @@ export interface Need {
 
 export interface Judgement {
   /** These forbid publishing the definition. */
-  readonly refused: readonly Need[];
-  readonly tolerated: readonly Need[];
+  readonly refused: readonly NeededRight[];
+  readonly tolerated: readonly NeededRight[];
   /** The instances that could not be rendered, each with the cause. */
   readonly unchecked: readonly string[];
 }
 
-interface Occasion {
+interface JudgeOptions {
   /** The revision of the definition's code. */
   readonly revision: string;
   /** The definition that the cluster has. */
   readonly present: KubernetesObject;
   readonly revisions: ReadonlyMap<string, Revision>;
   /** By cached instance, what earlier calls have found for the same definition. @default nothing is remembered */
-  readonly known?: WeakMap<KubernetesObject, readonly Need[]>;
+  readonly known?: WeakMap<KubernetesObject, readonly NeededRight[]>;
 }
 
 /**
@@ -52,11 +52,11 @@ interface Occasion {
  */
 export async function judgeDefinition(
   kind: RunningKind,
-  { revision, present, revisions, known = new WeakMap() }: Occasion,
+  { revision, present, revisions, known = new WeakMap() }: JudgeOptions,
 ): Promise<Judgement> {
   const names = [...revisions.keys()];
   const assignment = assignmentOf(present, names);
-  const [needs, unchecked]: [Need[], string[]] = [[], []];
+  const [needs, unchecked]: [NeededRight[], string[]] = [[], []];
   const keys = kind.instances.summaries().map(({ key }) => key);
   await inPages(keys, 3, kind, async (key) => {
     const packed = kind.instances.packed(key);
@@ -80,7 +80,7 @@ export async function judgeDefinition(
   const isReturnOrSave =
     completedRevisions.includes(revision) || present.metadata.annotations?.[savedAnnotation] === revision;
   // Once a revision is accepted, moving on to it is what helps an instance that is unpaused, edited or ordered meanwhile.
-  const isRefused = ({ by, right }: Need): boolean =>
+  const isRefused = ({ by, right }: NeededRight): boolean =>
     by === "child" || (by === "code" && revision !== accepted && !(right.setting === "reads" && isReturnOrSave));
   return { refused: needs.filter(isRefused), tolerated: needs.filter((each) => !isRefused(each)), unchecked };
 }
@@ -89,7 +89,7 @@ export async function judgeDefinition(
 export function needsOfChildren(
   instance: KubernetesObject,
   { definition: { spec }, kinds }: Pick<KindState, "definition" | "kinds">,
-): readonly Need[] {
+): readonly NeededRight[] {
   const revision = textAt(instance, "status", "revision");
   return recordedChildren(instance).flatMap((child) => {
     const ref = refOfChild(child);
@@ -106,10 +106,10 @@ async function needsOfCode(
   instance: KubernetesObject,
   revision: Revision | undefined,
   kind: RunningKind,
-): Promise<readonly Need[]> {
+): Promise<readonly NeededRight[]> {
   if (revision?.rights === undefined || droppedRights(revision.rights, kind.state.definition.spec).length === 0)
     return [];
-  const result = await renderInstance(requestFor(instance, revision, kind), kind);
+  const result = await renderInstance(renderRequestFor(instance, revision, kind), kind);
   return ("dropped" in result ? result.dropped : []).map((right) => ({
     right,
     by: right.setting === "reads" && isPaused(instance) ? "pausedCode" : "code",
@@ -119,7 +119,7 @@ async function needsOfCode(
 }
 
 /** For each entry, the first of these that applies is said. */
-const facts: Readonly<Record<Need["by"], string>> = {
+const facts: Readonly<Record<NeededRight["by"], string>> = {
   child: "such children exist",
   code: "the code of these instances needs it",
   leftChild: "these children are left behind",
@@ -134,7 +134,7 @@ interface DescribedNeed {
 }
 
 /** One for each entry. The order of the needs makes no difference. */
-export function describeNeeds(needs: readonly Need[]): readonly DescribedNeed[] {
+export function describeNeeds(needs: readonly NeededRight[]): readonly DescribedNeed[] {
   const byEntry = groupBy(needs, ({ right }) => `${right.setting} ${formatRight(right)}`);
   return [...byEntry]
     .sort(([a], [b]) => (a < b ? -1 : 1))

@@ -19,7 +19,7 @@ import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import { servedBy } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
 import type { Revision } from "../../definition/revision.ts";
-import { accounts, hasRightsFinalizer } from "../../definition/rights-finalizer.ts";
+import { hasRightsFinalizer, serviceAccountKind } from "../../definition/rights-finalizer.ts";
 import { findStageProblems } from "../../definition/stage-problems.ts";
 import { findRevision } from "../../operations/read-revisions.ts";
 import { recordedChildren } from "../../record/children.ts";
@@ -283,7 +283,7 @@ async function listInstances(
 async function takesNewCode(deleted: KubernetesObject, client: KubeClient, signal: AbortSignal): Promise<boolean> {
   if (!statusOf(deleted).instances) return false;
   const { name = "" } = deleted.metadata;
-  const account = await client.get({ ...accounts, namespace: kindsNamespace, name }, { signal });
+  const account = await client.get({ ...serviceAccountKind, namespace: kindsNamespace, name }, { signal });
   return account !== undefined && hasRightsFinalizer(account);
 }
 

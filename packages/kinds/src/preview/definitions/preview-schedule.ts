@@ -26,7 +26,7 @@ export interface Schedule {
 type Lister = Pick<KubeClient, "list">;
 
 /** A definition that is about to be published, with what its preview has found. */
-export interface Published {
+export interface PreviewedDefinition {
   readonly definition: KindDefinition;
   readonly preview: {
     readonly revision: string;
@@ -46,7 +46,7 @@ export interface ReleasePreview {
 }
 
 export async function previewRelease(
-  published: readonly Published[],
+  published: readonly PreviewedDefinition[],
   client: Lister,
   now: Date,
   signal: AbortSignal,
@@ -87,7 +87,7 @@ export async function previewRelease(
       }
     }
     const { snapshot } = (all[0] as Scheduled).release; // every kind is in a release
-    const publishedAs = (kind: Kind): Published | undefined =>
+    const publishedAs = (kind: Kind): PreviewedDefinition | undefined =>
       own.find(({ definition }) => nameOf(definition) === kind.name);
     const retiring = snapshot.kinds.filter((kind) => publishedAs(kind)?.preview.followsOuter);
     const moving = snapshot.kinds.filter((kind) => publishedAs(kind)?.preview.moving.length);
@@ -102,7 +102,7 @@ export async function previewRelease(
 function asPublished(
   next: KindDefinition,
   present: KindDefinition | undefined,
-  preview?: Published["preview"],
+  preview?: PreviewedDefinition["preview"],
 ): Omit<KindFacts, "instances"> {
   const revision = preview?.revision ?? statusOf(present).revision ?? "";
   const { [releaseAnnotation]: _, ...annotations } = (present ?? next).metadata.annotations ?? {};

@@ -18,7 +18,7 @@ interface Inherited {
 }
 
 /** What the preview of a nested instance takes from those above it, and whether a failure of it may be due to their changes. */
-export class Above implements Inherited {
+export class ChangesAbove implements Inherited {
   readonly asker: Asker;
   readonly secrets: SecretValues;
   readonly knowsSecrets: boolean;
@@ -31,7 +31,7 @@ export class Above implements Inherited {
   constructor(
     { changes, dropped }: Pick<PassPlan, "changes" | "dropped">,
     { asker, secrets, knowsSecrets }: Inherited,
-    outer: Above | undefined,
+    outer: ChangesAbove | undefined,
   ) {
     const written = changes.flatMap(({ action, target }) => (action === "unchanged" ? [] : target.ref));
     const gone = dropped.map(({ ref }) => ref);

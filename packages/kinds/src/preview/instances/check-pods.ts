@@ -6,8 +6,8 @@ import { hasStatusCode, keptPodsOf, rollsOut } from "@slipway/objects/facts";
 import { faultOf } from "../../instances/cluster/faults.ts";
 import type { PassContext } from "../../instances/context.ts";
 import type { HookPreview } from "../../instances/hooks/plan-hooks.ts";
+import { changesTemplate, isNewRefusal, preparePodDryRun } from "../../instances/plan/dry-run-pod.ts";
 import type { PassPlan } from "../../instances/plan/plan-pass.ts";
-import { changesTemplate, isNewRefusal, trialOf } from "../../instances/plan/trial-pod.ts";
 
 /** Neither member is present if the pod is admitted. */
 interface Answer {
@@ -43,7 +43,7 @@ export async function checkPods(
 }
 
 async function checkTemplate({ target }: Change, plan: PassPlan, context: PassContext): Promise<Answer> {
-  const { pod, live, mayLift } = trialOf(target, plan);
+  const { pod, live, mayLift } = preparePodDryRun(target, plan);
   const { refusal, unchecked } = await dryRun(pod, context);
   if (refusal === undefined) return { unchecked };
   if (!isNewRefusal(refusal, live && (await dryRun(live, context)).refusal)) return {};

@@ -12,7 +12,7 @@ import { declareHooks } from "../../instances/hooks/declare-hooks.ts";
 import type { HookPreview } from "../../instances/hooks/plan-hooks.ts";
 import type { PassPlan } from "../../instances/plan/plan-pass.ts";
 import { actionsIn } from "../../instances/render/action-marks.ts";
-import { isProvisional, listsAll } from "../../instances/render/extent.ts";
+import { isProvisional, listsAllChildren } from "../../instances/render/extent.ts";
 import { recordedChildren } from "../../record/children.ts";
 import { declaredHooksOf } from "../../record/declared-hooks.ts";
 import { keyOfEntry } from "../../render/secret-keys.ts";
@@ -156,8 +156,8 @@ function withoutLiveValue(difference: Difference): Difference {
 }
 
 /** How the actions of a render differ from those that the instance offers now. */
-export function describeOffers({ parent, rendered }: PassContext): readonly string[] {
-  if (!listsAll(rendered)) return [];
+export function describeActionChanges({ parent, rendered }: PassContext): readonly string[] {
+  if (!listsAllChildren(rendered)) return [];
   const before = offeredActionsOf(parent.object);
   const after = actionsIn(rendered.actionMarks);
   return [

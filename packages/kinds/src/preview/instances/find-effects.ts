@@ -8,7 +8,7 @@ import type { PassContext } from "../../instances/context.ts";
 import { formsOfVerifications } from "../../instances/hooks/declare-hooks.ts";
 import type { HookPreview } from "../../instances/hooks/plan-hooks.ts";
 import type { PassPlan } from "../../instances/plan/plan-pass.ts";
-import { listsAll } from "../../instances/render/extent.ts";
+import { listsAllChildren } from "../../instances/render/extent.ts";
 import { verificationsOf } from "../../record/verifications.ts";
 import { authorsFieldsOf } from "../../release/decide/revision-change.ts";
 import type { Effects } from "../../release/stored/kind.ts";
@@ -55,8 +55,9 @@ export function findEffects(
       ...idle.flatMap((field) => namesOf(field).map((change) => ({ change, workload: objectOf(field) }))),
       ...nested.flatMap((each) => each.idle),
     ],
-    changesStatus: listsAll(rendered) && !jsonEquals(rendered.status, authorsFieldsOf(objectAt(instance, "status"))),
-    verifications: listsAll(rendered) ? verifications : undefined,
+    changesStatus:
+      listsAllChildren(rendered) && !jsonEquals(rendered.status, authorsFieldsOf(objectAt(instance, "status"))),
+    verifications: listsAllChildren(rendered) ? verifications : undefined,
   };
 }
 

@@ -9,26 +9,26 @@ import { faultOf } from "../../instances/cluster/faults.ts";
 import { type PassContext, renderContext } from "../../instances/context.ts";
 import { findInvalidHooks, type HookPreview, previewHooks } from "../../instances/hooks/plan-hooks.ts";
 import { type PassPlan, planPass } from "../../instances/plan/plan-pass.ts";
-import { type RenderRequest, requestFor } from "../../instances/render/render-request.ts";
+import { type RenderRequest, renderRequestFor } from "../../instances/render/render-request.ts";
 import { findingOfRefusal } from "../../instances/status/refusals.ts";
 import { isMarkedFor } from "../../record/adoption-marks.ts";
 import { describeValue, uniqueValuesOf } from "../../record/unique-values.ts";
 import { rolloutInstanceOf } from "../../release/stored/instance.ts";
-import { Above } from "./changes-above.ts";
+import { ChangesAbove } from "./changes-above.ts";
 import { checkClasses } from "./check-classes.ts";
 import { checkPods } from "./check-pods.ts";
 import {
+  describeActionChanges,
   describeChildren,
   describeCosts,
-  describeOffers,
   describeUnrun,
   maskNames,
   type PlannedConsequence,
 } from "./describe-plan.ts";
 import { findEffects } from "./find-effects.ts";
-import { findRequests } from "./find-requests.ts";
+import { findResourceRequests } from "./find-resource-requests.ts";
 import { findNewHookNames } from "./new-hook-names.ts";
-import type { Failure, InstancePreview, PreviewAttempt, PreviewOccasion } from "./preview.ts";
+import type { InstancePreview, InstancePreviewOptions, PreviewAttempt, PreviewFailure } from "./preview.ts";
 import { previewNested } from "./preview-nested.ts";
 
 /** Renders an instance with other code or another spec, and dry-runs the result. It writes nothing, and any error is the instance's failure. */
@@ -36,17 +36,17 @@ export async function previewInstance(
   instance: KubernetesObject,
   revision: Revision,
   kind: RunningKind,
-  occasion: PreviewOccasion,
+  previewOptions: InstancePreviewOptions,
 ): Promise<PreviewAttempt> {
-  const { above, stored, onRead } = occasion;
+  const { above, stored, onRead } = previewOptions;
   const request: RenderRequest = {
-    ...requestFor(instance, revision, kind),
+    ...renderRequestFor(instance, revision, kind),
     onRead,
     ...(above && { secrets: above.secrets, onRead: (ref, selector) => above.noteRead(ref, selector !== undefined) }),
     // What the running controller has read is not known here. An edit costs the most if it is the only change.
     ...(stored && { applied: { reconciled: undefined, reads: [], unlisted: undefined } }),
   };
-  const result = await preview(request, kind, occasion).catch((error: unknown): Failure => {
+  const result = await preview(request, kind, previewOptions).catch((error: unknown): PreviewFailure => {
     kind.options.signal.throwIfAborted();
     const message = error instanceof Error ? error.message : String(error);
     return { reason: "ApplyFailed", message, fault: faultOf(error) };
@@ -62,8 +62,8 @@ export async function previewInstance(
 async function preview(
   request: RenderRequest,
   kind: RunningKind,
-  { reader, addRunningSecrets = async () => true, findNested, stored, above }: PreviewOccasion,
-): Promise<PreviewAttempt | Failure> {
+  { reader, addRunningSecrets = async () => true, findNested, stored, above }: InstancePreviewOptions,
+): Promise<PreviewAttempt | PreviewFailure> {
   const { parent, secrets } = request;
   const instance = formatKey(parent.object.metadata);
   const rendering = await renderContext(request, kind, { reader });
@@ -92,7 +92,7 @@ async function preview(
     return { ...checked, consequences };
   }
 
-  const below = new Above(plan, { asker, secrets, knowsSecrets }, above);
+  const below = new ChangesAbove(plan, { asker, secrets, knowsSecrets }, above);
   const nested = await previewNested(plan, context, { findNested, above: below, preview: previewInstance });
   if (nested.failure) return { ...nested.failure, consequences: [...consequences, ...nested.consequences] };
   // The rows of a plan show each image themselves.
@@ -104,14 +104,14 @@ async function preview(
     ...[...checked.warnings, ...risks, ...notesOf(plan)].map((each) => secrets.mask(each)),
     ...nested.warnings,
   ];
-  const [actions, allHooks] = [describeOffers(context), [...hooks, ...nested.hooks]];
+  const [actions, allHooks] = [describeActionChanges(context), [...hooks, ...nested.hooks]];
   const isRevision = above !== undefined || stored === undefined;
   const unrun = isRevision ? [...describeUnrun(plan, hooks, context), ...nested.unrun] : [];
   const { isReady } = rolloutInstanceOf(parent.object);
   const changes = [...own, ...nested.changes];
-  const requests = sumRequests([...(await findRequests(plan, context)), ...nested.requests]);
+  const requests = sumRequests([...(await findResourceRequests(plan, context)), ...nested.requests]);
   const maskedNames = maskNames([...changes.filter(({ action }) => action !== "generate"), ...allHooks], secrets);
-  const waits = context.rendered.needs ?? context.rendered.unserved;
+  const waits = context.rendered.needs ?? context.rendered.missingKind;
   return {
     instance,
     changes,
@@ -120,11 +120,11 @@ async function preview(
     ...(unrun.length > 0 && { unrun }),
     ...(isRevision && { effects: findEffects(plan, hooks, nested.onEach, context) }),
     ...(actions.length > 0 && { actions }),
-    values: plan.requests.map(({ value, standing, predatesMark, live }) => ({
+    values: plan.requests.map(({ value, availability, predatesMark, live }) => ({
       value,
       description: secrets.mask(describeValue(value)),
-      isNew: isReady && standing === "free" && !predatesMark && !(live && uniqueValuesOf(live).includes(value)),
-      isDuplicate: standing === "duplicate",
+      isNew: isReady && availability === "free" && !predatesMark && !(live && uniqueValuesOf(live).includes(value)),
+      isDuplicate: availability === "duplicate",
     })),
     ...withData([...consequences, ...absent, ...nested.consequences]),
     ...(allHooks.length > 0 && { hooks: allHooks, newHooks: await findNewHookNames(hooks, plan, context) }),
@@ -138,7 +138,7 @@ async function check(
   plan: PassPlan,
   hooks: readonly HookPreview[],
   context: PassContext,
-): Promise<Failure | { readonly warnings: readonly string[] }> {
+): Promise<PreviewFailure | { readonly warnings: readonly string[] }> {
   const refusal = findingOfRefusal(plan, context) ?? (await findInvalidHooks(plan.hooks, context));
   if (refusal !== undefined) {
     // A tenant who asks for a taken value must not be able to reject a revision.

@@ -16,9 +16,9 @@ import { describeDataHolders } from "../../operations/data-holders.ts";
 import { parentOf } from "../../record/parent.ts";
 import { isPaused, rolloutInstanceOf } from "../../release/stored/instance.ts";
 import type { Effects } from "../../release/stored/kind.ts";
-import type { Above } from "./changes-above.ts";
+import type { ChangesAbove } from "./changes-above.ts";
 import type { ChildChange, PlannedConsequence } from "./describe-plan.ts";
-import type { Failure, FindNested, PreviewAttempt, PreviewOccasion } from "./preview.ts";
+import type { FindNested, InstancePreviewOptions, PreviewAttempt, PreviewFailure } from "./preview.ts";
 
 interface NestedEffects {
   readonly changes: ChildChange[];
@@ -29,17 +29,17 @@ interface NestedEffects {
   readonly requests: RequestChange[];
   readonly onEach: Effects[];
   /** That of the first nested instance which is sure to stall. */
-  failure?: Failure | undefined;
+  failure?: PreviewFailure | undefined;
 }
 
 interface NestedOptions {
   readonly findNested: FindNested | undefined;
-  readonly above: Above;
+  readonly above: ChangesAbove;
   readonly preview: (
     instance: KubernetesObject,
     revision: Revision,
     kind: RunningKind,
-    occasion: PreviewOccasion,
+    previewOptions: InstancePreviewOptions,
   ) => Promise<PreviewAttempt>;
 }
 
@@ -72,7 +72,8 @@ export async function previewNested(
         ? undefined
         : String(error instanceof Error ? error.message : error);
     });
-    if (typeof found === "string") effects.consequences.push(...(await describeUnknown(name, live, found, context)));
+    if (typeof found === "string")
+      effects.consequences.push(...(await describeUnpreviewed(name, live, found, context)));
     else if (found !== undefined) add(effects, name, found);
     above.noteWritten(effects.changes.map((each) => each.ref));
   }
@@ -102,10 +103,13 @@ async function previewOne(
   const next = await editedInstance(change, live, isTenants, context);
   const revision = await opened.revisionFor(next);
   if (revision === undefined) return "its revision is not stored";
-  using _ = await withChildren(next, kind);
-  const occasion = { reader: context.reader, addRunningSecrets, findNested, above, stored: live ?? next };
+  using _ = await loadChildren(next, kind);
+  const previewOptions = { reader: context.reader, addRunningSecrets, findNested, above, stored: live ?? next };
   above.mayPass = false;
-  const found = await preview(next, revision, kind, { ...occasion, addRunningSecrets: live && addRunningSecrets });
+  const found = await preview(next, revision, kind, {
+    ...previewOptions,
+    addRunningSecrets: live && addRunningSecrets,
+  });
   if (found.fault === "authorization") return found.failure?.message;
   let isCertain = live !== undefined && !isPaused(next) && !above.mayPass && found.failure?.isNew === true;
   // A status may lag behind, so the present spec shows whether a failure is new.
@@ -116,7 +120,7 @@ async function previewOne(
 }
 
 /** Where the kind's children are not watched, this lists those of one instance. */
-export async function withChildren(instance: KubernetesObject, kind: RunningKind): Promise<Disposable | undefined> {
+export async function loadChildren(instance: KubernetesObject, kind: RunningKind): Promise<Disposable | undefined> {
   const parent = parentOf(instance, kind.name);
   return kind.options.watches === undefined
     ? undefined
@@ -170,7 +174,7 @@ function add(effects: NestedEffects, name: string, found: Found): void {
 }
 
 /** Without a preview, a plan can only name the children that an edit may cost. */
-export async function describeUnknown(
+export async function describeUnpreviewed(
   name: string,
   live: KubernetesObject | undefined,
   why: string,

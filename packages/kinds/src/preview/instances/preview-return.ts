@@ -5,11 +5,11 @@ import { refOf } from "@slipway/objects/cluster";
 import { keyOf } from "@slipway/objects/facts";
 import { SecretValues } from "@slipway/objects/secrets";
 import { recordedChildren } from "../../record/children.ts";
-import { Above } from "./changes-above.ts";
+import { ChangesAbove } from "./changes-above.ts";
 import type { ChildChange } from "./describe-plan.ts";
 import type { FindNested, PreviewAttempt } from "./preview.ts";
 import { previewInstance } from "./preview-instance.ts";
-import { withChildren } from "./preview-nested.ts";
+import { loadChildren } from "./preview-nested.ts";
 
 export interface ReturnPreview extends PreviewAttempt {
   readonly kind: string;
@@ -24,13 +24,13 @@ export async function previewReturn(
   findNested: FindNested,
   reader: Reader,
 ): Promise<readonly ReturnPreview[]> {
-  const preview = async (instance: KubernetesObject, above?: Above): Promise<ReturnPreview> => {
+  const preview = async (instance: KubernetesObject, above?: ChangesAbove): Promise<ReturnPreview> => {
     const opened = await findNested(refOf(instance));
     const revision = await opened?.revisionFor(instance);
     if (opened === undefined || revision === undefined)
       throw new Error(`the revision before ${textAt(instance, "status", "revision")} is not stored`);
     const { kind, addRunningSecrets } = opened;
-    using _ = await withChildren(instance, kind);
+    using _ = await loadChildren(instance, kind);
     return {
       kind: instance.kind,
       ...(await previewInstance(instance, revision, kind, { reader, findNested, addRunningSecrets, above })),
@@ -52,7 +52,7 @@ export async function previewReturn(
   // Earlier code may need what the others bring back, or a name that they give up.
   for (const [instance, { failure, ...found }] of changes.length === 0 ? [] : previews) {
     if (failure === undefined) continue;
-    const others = new Above(
+    const others = new ChangesAbove(
       { changes: [], dropped: [] },
       { asker: "undo", secrets: new SecretValues(), knowsSecrets: false },
       undefined,

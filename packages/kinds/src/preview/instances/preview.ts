@@ -8,7 +8,7 @@ import type { Fault } from "../../instances/cluster/faults.ts";
 import type { HookPreview } from "../../instances/hooks/plan-hooks.ts";
 import type { RenderRequest } from "../../instances/render/render-request.ts";
 import type { Effects } from "../../release/stored/kind.ts";
-import type { Above } from "./changes-above.ts";
+import type { ChangesAbove } from "./changes-above.ts";
 import type { ChildChange, PlannedConsequence } from "./describe-plan.ts";
 import type { AddRunningSecrets } from "./running-secrets.ts";
 
@@ -64,7 +64,7 @@ interface UniqueValue {
   readonly isDuplicate: boolean;
 }
 
-export interface Failure extends Pick<InstancePreview, "consequences"> {
+export interface PreviewFailure extends Pick<InstancePreview, "consequences"> {
   readonly reason: string;
   readonly message: string;
   readonly fault?: Fault | undefined;
@@ -72,7 +72,7 @@ export interface Failure extends Pick<InstancePreview, "consequences"> {
   readonly isNew?: boolean | undefined;
 }
 
-export interface PreviewOccasion {
+export interface InstancePreviewOptions {
   readonly reader: Reader;
   /** Needed wherever the differences are shown. */
   readonly addRunningSecrets?: AddRunningSecrets | undefined;
@@ -81,7 +81,7 @@ export interface PreviewOccasion {
   /** The instance as the cluster has it, if the previewed one is edited. @default it is not edited */
   readonly stored?: KubernetesObject | undefined;
   /** @default it is the outermost instance of the preview */
-  readonly above?: Above | undefined;
+  readonly above?: ChangesAbove | undefined;
   /** Hears what the outermost render looks up. */
   readonly onRead?: RenderRequest["onRead"];
 }

@@ -13,27 +13,27 @@ import {
 import { isHook, readField } from "@slipway/objects/facts";
 import type { StructuralSchema } from "@slipway/objects/schema";
 import type { KindSpec } from "../../definition/kind-definition.ts";
-import { isMadeUp, type Place, placesIn } from "../../schema/sample-edits.ts";
+import { isMadeUp, type SpecValue, specValuesIn } from "../../schema/sample-edits.ts";
 import { describeChild, secretsNotAllowed } from "../forbidden-child.ts";
 import { findGiveUpProblem } from "../given-up-fields.ts";
 import { findForbiddenOffline } from "../offline.ts";
 import type { ChildChecker } from "./child-checker.ts";
-import type { Order } from "./order.ts";
+import type { TrialResult } from "./trial-result.ts";
 
 export interface Defect {
   /** The same in each render that has this defect. */
   readonly id: string;
   readonly message: string;
   /** Present if the spec may be at fault. The defect then counts only if each render that passes this test has it too. */
-  readonly isExpectedIn?: ((other: Order) => boolean) | undefined;
+  readonly isExpectedIn?: ((other: TrialResult) => boolean) | undefined;
   /** What has to be the same in those renders. */
   readonly evidence?: string | undefined;
 }
 
-type Steps = Place["steps"];
+type Steps = SpecValue["steps"];
 
-export function findDefects(order: Order, kind: KindSpec, checker: ChildChecker | undefined): readonly Defect[] {
-  const places = placesIn(kind.schema.spec, order.spec);
+export function findDefects(order: TrialResult, kind: KindSpec, checker: ChildChecker | undefined): readonly Defect[] {
+  const places = specValuesIn(kind.schema.spec, order.spec);
   const namespace = kind.scope === "Cluster" ? "" : "default";
   const invalid = checker?.check(order.children) ?? [];
   const ofWhole = new Set(order.problems);
@@ -70,7 +70,7 @@ function isStep(child: KubernetesObject): boolean {
 }
 
 /** What a pass refuses before it writes anything, such as a dependency on no object. Every kind counts as served. */
-function findUnprepared({ children, compiled, isPartial }: Order): readonly string[] {
+function findUnprepared({ children, compiled, isPartial }: TrialResult): readonly string[] {
   const kinds = children.map(({ apiVersion, kind }) => {
     const type = { ...parseApiVersion(apiVersion), kind };
     return { ...type, resource: "", verbs: [], namespaced: builtInScope(type) !== "Cluster" };
@@ -90,9 +90,9 @@ interface Subject {
   readonly compiled: Compiled;
   readonly child: KubernetesObject;
   readonly schema: StructuralSchema | undefined;
-  readonly order: Order;
+  readonly order: TrialResult;
   /** Those of the order's spec. */
-  readonly places: readonly Place[];
+  readonly places: readonly SpecValue[];
 }
 
 /** Returns `undefined` if the problem comes from a made-up value or from the empty cluster. */
@@ -120,7 +120,7 @@ function judge(
   if (severity === "warning" && order.isPartial) return undefined;
   const isOffered = typeof value === "string" && sources.length > 0; // as a default, or in an enum
   if (severity === "error" && (isOffered || !places.some(isMadeUp))) return certain;
-  const isExpectedIn = (other: Order): boolean =>
+  const isExpectedIn = (other: TrialResult): boolean =>
     other.compiled.some(
       ({ component }, index) =>
         component === compiled.component && (!isScalar || readField(other.children[index] ?? {}, steps) !== undefined),
@@ -140,7 +140,7 @@ function stepsOf(field: string): Steps {
  *
  * @param isFreeForm whether only an object counts whose names are made up too
  */
-function isPassedOn(part: JsonValue | undefined, places: readonly Place[], isFreeForm: boolean): boolean {
+function isPassedOn(part: JsonValue | undefined, places: readonly SpecValue[], isFreeForm: boolean): boolean {
   if (!isJsonObject(part)) return false;
   return places.some(({ value, node }) => {
     if (!isJsonObject(value) || (isFreeForm && node.properties !== undefined)) return false;
@@ -151,8 +151,8 @@ function isPassedOn(part: JsonValue | undefined, places: readonly Place[], isFre
 
 function hasWrongType(value: JsonValue | undefined, steps: Steps, schema: StructuralSchema | undefined): boolean {
   const wanted = steps.reduce((parent, step) => {
-    const member = parent?.items ?? parent?.properties.get(String(step)) ?? parent?.additionalProperties;
-    return typeof member === "object" ? member : undefined;
+    const inner = parent?.items ?? parent?.properties.get(String(step)) ?? parent?.additionalProperties;
+    return typeof inner === "object" ? inner : undefined;
   }, schema)?.type;
   if (wanted === undefined || value === undefined || value === null) return false;
   return (Array.isArray(value) ? "array" : typeof value) !== (wanted === "integer" ? "number" : wanted);

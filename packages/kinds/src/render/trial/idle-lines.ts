@@ -11,12 +11,12 @@ import { matchName } from "../../record/name-patterns.ts";
 import { findGiveUpProblem, whyNoField } from "../given-up-fields.ts";
 import { isOfResource } from "../offline-source.ts";
 import type { ChildChecker } from "./child-checker.ts";
-import type { Order } from "./order.ts";
+import type { TrialResult } from "./trial-result.ts";
 
 interface Trials {
   readonly kind: KindSpec;
   /** Those that have a result. */
-  readonly orders: readonly Order[];
+  readonly orders: readonly TrialResult[];
   /** The text of the module's own files, if it is known. */
   readonly source: string | undefined;
   readonly checker: ChildChecker | undefined;
@@ -75,7 +75,8 @@ function whyIdle({ selector, volume, needsTemplate, matches }: Selection, trials
     if (needsTemplate && kind !== "StatefulSet")
       return `a ${kind} has no claim templates. Give the earlier name as { claim }.`;
   }
-  const ofKind = ({ children }: Order): readonly KubernetesObject[] => children.filter((each) => each.kind === kind);
+  const ofKind = ({ children }: TrialResult): readonly KubernetesObject[] =>
+    children.filter((each) => each.kind === kind);
   if (matches === "workload") {
     const claimsOf = (child: KubernetesObject): readonly string[] => [
       ...objectsAt(child, "spec", "volumeClaimTemplates").map((each) => textAt(each, "metadata", "name")),
@@ -92,7 +93,8 @@ function whyIdle({ selector, volume, needsTemplate, matches }: Selection, trials
   }
   const [odd] = /\{(?!name\})[^}]*\}|[?|^$[\]\\,]/.exec(pattern) ?? [];
   if (odd !== undefined) return `no name has ${JSON.stringify(odd)} in it. A pattern knows only {name} and one *.`;
-  const namesOf = (order: Order): readonly string[] => ofKind(order).map((each) => textAt(each, "metadata", "name"));
+  const namesOf = (order: TrialResult): readonly string[] =>
+    ofKind(order).map((each) => textAt(each, "metadata", "name"));
   // A line may spell out the name of one instance.
   const isOfOneInstance =
     /^[a-z\d.-]+$/.test(pattern) &&
@@ -101,7 +103,7 @@ function whyIdle({ selector, volume, needsTemplate, matches }: Selection, trials
 }
 
 function* idlePaths(trials: Trials): Generator<string> {
-  const pathsOf = ({ children }: Order): readonly { child: KubernetesObject; path: string; id: string }[] =>
+  const pathsOf = ({ children }: TrialResult): readonly { child: KubernetesObject; path: string; id: string }[] =>
     children
       .filter(
         (child) => textAt(child, "metadata", "annotations", GIVE_UP) !== "" && findGiveUpProblem(child) === undefined,
@@ -116,7 +118,7 @@ function* idlePaths(trials: Trials): Generator<string> {
       why = `a Secret stores its values in .data. Write ${path.replace("stringData", "data")}.`;
     for (const { index, 1: name = "" } of path.matchAll(/\[name="([^"]*)"\]/g)) {
       const list = path.slice(0, index);
-      const namesOf = (order: Order): readonly string[] =>
+      const namesOf = (order: TrialResult): readonly string[] =>
         pathsOf(order)
           .flatMap((each) =>
             each.id === id ? objectsAt(readField(each.child, locateField(each.child, list) ?? [])) : [],
@@ -136,7 +138,7 @@ function* idlePaths(trials: Trials): Generator<string> {
 function whyNoName(
   noun: string,
   pattern: string,
-  namesOf: (order: Order) => readonly string[],
+  namesOf: (order: TrialResult) => readonly string[],
   { kind, orders, source }: Trials,
 ): string | undefined {
   const wordsOf = (text: string): readonly string[] => text.replaceAll("{name}", "").match(/[a-z]{3,}/gi) ?? [];

@@ -2,7 +2,7 @@ import type { KubeClient } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { metadataPatch } from "@slipway/objects/facts";
 import { kindsNamespace } from "../definition/kind-definition.ts";
-import { accounts, finalizersOf, hasRightsFinalizer } from "../definition/rights-finalizer.ts";
+import { finalizersOfRight, hasRightsFinalizer, serviceAccountKind } from "../definition/rights-finalizer.ts";
 
 /**
  * Lets go of the kinds' accounts, which would hold up the deletion of their namespace once the controller is uninstalled. The
@@ -10,10 +10,12 @@ import { accounts, finalizersOf, hasRightsFinalizer } from "../definition/rights
  *
  * @returns the names of their definitions
  */
-export async function releaseAccounts(client: KubeClient, signal: AbortSignal): Promise<readonly string[]> {
-  const kept = (await client.list(accounts, { namespace: kindsNamespace, signal })).items.filter(hasRightsFinalizer);
+export async function unprotectAccounts(client: KubeClient, signal: AbortSignal): Promise<readonly string[]> {
+  const kept = (await client.list(serviceAccountKind, { namespace: kindsNamespace, signal })).items.filter(
+    hasRightsFinalizer,
+  );
   for (const account of kept) {
-    await client.patch(refOf(account), metadataPatch(account, { finalizers: finalizersOf(account, false) }), {
+    await client.patch(refOf(account), metadataPatch(account, { finalizers: finalizersOfRight(account, false) }), {
       signal,
     });
   }

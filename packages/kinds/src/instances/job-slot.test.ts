@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { fakePass, object, ownedBy } from "../../../../tests/support/fake-pass.ts";
-import { emptyRecord, phaseOwing } from "../record/hook-record.ts";
-import { type BeginFacts, mayBegin, turnOfActions } from "./job-turns.ts";
+import { emptyHookRecord, phaseOwing } from "../record/hook-record.ts";
+import { type ActionFacts, mayBeginAction, slotForActions } from "./job-slot.ts";
 
 const changing = { isHookBusy: false, pending: [], isTaken: false, isChanging: true, isStuck: false, isNested: false };
 
-test.each<[string, Partial<BeginFacts>, boolean]>([
+test.each<[string, Partial<ActionFacts>, boolean]>([
   ["at rest", { isChanging: false }, true],
   ["during a change", {}, false],
   ["after a failed change", { isStuck: true }, true],
@@ -16,7 +16,7 @@ test.each<[string, Partial<BeginFacts>, boolean]>([
   ["below a parent that changes", { isNested: true }, true],
   ["below a parent whose hook is still to come", { isNested: true, pending: ["post-upgrade"] }, false],
 ])("whether an action begins %s", (_, facts, expected) => {
-  expect(mayBegin({ ...changing, ...facts })).toBe(expected);
+  expect(mayBeginAction({ ...changing, ...facts })).toBe(expected);
 });
 
 const db = object("StatefulSet/db");
@@ -36,7 +36,7 @@ test.for<[string, object, object, number, boolean]>([
   ["wants a name that is taken", {}, { problems: [{ is: "foreign" }] }, 0, false],
   ["wants a value that is taken", {}, { problems: [{ is: "value taken" }] }, 0, false],
 ])("whether it is an action's turn if the instance %s", async ([, record, found, waitedSeconds, expected]) => {
-  const hooks = { store: { record: { ...emptyRecord, ...record } }, runner: { state: "idle", pending: () => [] } };
+  const hooks = { store: { record: { ...emptyHookRecord, ...record } }, runner: { state: "idle", pending: () => [] } };
   const judged = { problems: [], ...found, context: { ...fakePass({ cluster }), waitedMs: waitedSeconds * 1000 } };
-  expect(await turnOfActions(hooks as never, judged as never)(false)).toBe(expected);
+  expect(await slotForActions(hooks as never, judged as never)(false)).toBe(expected);
 });

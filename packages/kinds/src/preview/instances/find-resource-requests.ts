@@ -7,7 +7,7 @@ import { unlessUnreadable } from "../../operations/read-linked.ts";
 import { recordedChildren } from "../../record/children.ts";
 
 /** How a plan changes what an instance requests. A nested instance that it deletes takes its workloads along. */
-export async function findRequests(
+export async function findResourceRequests(
   { changes, costs, live }: PassPlan,
   { kind, reader, signal }: PassContext,
 ): Promise<readonly RequestChange[]> {

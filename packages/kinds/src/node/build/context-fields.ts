@@ -24,7 +24,7 @@ interface SyntaxNode {
 const PASSED_ON = "*";
 
 /** Reads the author's files during a build. If the context is passed on, any function's parameter may be it. */
-export function contextMembers(mayDefineKind: (file: string, code: string) => boolean): {
+export function contextFields(mayDefineKind: (file: string, code: string) => boolean): {
   plugin: Plugin;
   found(): string[];
   /** Whether it calls `secret` with options. Where that does not show, an older controller fails the render. */
@@ -33,7 +33,7 @@ export function contextMembers(mayDefineKind: (file: string, code: string) => bo
   const [ofRender, ofAny]: [string[][], string[]] = [[], []];
   let hasOptions = false;
   const plugin: Plugin = {
-    name: "context-members",
+    name: "context-fields",
     transform(code, id) {
       if (!mayDefineKind(id, code) || !/\.[cm]?[jt]s$/.test(id) || /[\\/]imports[\\/][^\\/]+$/.test(id)) return;
       if (!/\b(?:render|labels|annotations|list|secret)\b/.test(code)) return;
@@ -45,10 +45,10 @@ export function contextMembers(mayDefineKind: (file: string, code: string) => bo
       }
       visit(program, (node) => {
         hasOptions ||= isSecretWithOptions(node);
-        for (const param of node.params ?? []) ofAny.push(...membersOf(param, node.body));
+        for (const param of node.params ?? []) ofAny.push(...fieldsOf(param, node.body));
         if (nameOf(node.key) !== "render" || node.type !== "Property") return true;
         const { params, body } = node.value ?? {};
-        ofRender.push(params === undefined ? [PASSED_ON] : membersOf(params[1], body));
+        ofRender.push(params === undefined ? [PASSED_ON] : fieldsOf(params[1], body));
         return true;
       });
     },
@@ -56,7 +56,7 @@ export function contextMembers(mayDefineKind: (file: string, code: string) => bo
   const isPassedOn = (): boolean => ofRender.length === 0 || ofRender.flat().includes(PASSED_ON);
   // Modules from before format 4 take a `uid` from other values, and must keep their format. If it is the context's after all,
   // an older controller fails the render.
-  const guessed = (): string[] => (isPassedOn() ? ofAny.filter((member) => member !== "uid") : []);
+  const guessed = (): string[] => (isPassedOn() ? ofAny.filter((field) => field !== "uid") : []);
   const found = (): string[] => [...ofRender.flat(), ...guessed()];
   return { plugin, found, hasSecretOptions: () => hasOptions && found().includes("secret") };
 }
@@ -69,23 +69,23 @@ function isSecretWithOptions({ callee, arguments: args }: SyntaxNode): boolean {
 }
 
 /** The members that `scope` takes from the value that is bound to `pattern`. */
-function membersOf(pattern: SyntaxNode | null | undefined, scope: unknown, seen: readonly unknown[] = []): string[] {
-  if (pattern?.type === "AssignmentPattern") return membersOf(pattern.left, scope, seen);
+function fieldsOf(pattern: SyntaxNode | null | undefined, scope: unknown, seen: readonly unknown[] = []): string[] {
+  if (pattern?.type === "AssignmentPattern") return fieldsOf(pattern.left, scope, seen);
   if (pattern?.type === "ObjectPattern") {
-    return (pattern.properties ?? []).flatMap(({ key, argument }) => nameOf(key) ?? membersOf(argument, scope, seen));
+    return (pattern.properties ?? []).flatMap(({ key, argument }) => nameOf(key) ?? fieldsOf(argument, scope, seen));
   }
   if (pattern?.type !== "Identifier" || seen.includes(pattern.name)) return [];
   const isValue = (node: SyntaxNode | null | undefined): boolean =>
     node?.type === "Identifier" ? node.name === pattern.name : isWrapper(node) && isValue(node?.expression);
-  const members: string[] = [];
+  const fields: string[] = [];
   visit(scope, (node) => {
-    if (isValue(node.object)) members.push(nameOf(node.property) ?? PASSED_ON);
-    else if (isValue(node.init)) members.push(...membersOf(node.id, scope, [...seen, pattern.name]));
-    else if (isValue(node)) members.push(PASSED_ON);
+    if (isValue(node.object)) fields.push(nameOf(node.property) ?? PASSED_ON);
+    else if (isValue(node.init)) fields.push(...fieldsOf(node.id, scope, [...seen, pattern.name]));
+    else if (isValue(node)) fields.push(PASSED_ON);
     else return true;
     return false;
   });
-  return members;
+  return fields;
 }
 
 /** Whether the node is a type assertion or a pair of parentheses. */

@@ -2,20 +2,20 @@
 
 import type { HookEvent } from "@slipway/objects/facts";
 import { remedy } from "@slipway/objects/facts";
-import { emptyRecord } from "../record/hook-record.ts";
-import { argumentsFor } from "../record/kubectl-arguments.ts";
+import { emptyHookRecord } from "../record/hook-record.ts";
+import { kubectlArgumentsFor } from "../record/kubectl-arguments.ts";
 import { ActionRunner } from "./actions/action-runner.ts";
 import { announceHook, withdrawHook } from "./actions/parent-hook.ts";
-import type { MayBegin } from "./actions/run-actions.ts";
-import type { Judged } from "./apply/await-children.ts";
+import type { MayBeginAction } from "./actions/run-actions.ts";
+import type { JudgedChildren } from "./apply/await-children.ts";
 import { ifForbidden } from "./cluster/faults.ts";
 import type { PassContext } from "./context.ts";
-import type { Turn } from "./hooks/hook-runner.ts";
+import type { HookSlot } from "./hooks/hook-runner.ts";
 import type { PassHooks } from "./hooks/run-hooks.ts";
 import { deadlockMs } from "./timing.ts";
-import { activePodsOf, isStuck } from "./workloads/pods.ts";
+import { activePodsOf, isStuckPod } from "./workloads/pods.ts";
 
-export interface BeginFacts {
+export interface ActionFacts {
   /** Whether a hook runs, or is about to. */
   readonly isHookBusy: boolean;
   /** The events of the hooks that have yet to succeed. */
@@ -31,17 +31,17 @@ export interface BeginFacts {
 }
 
 /** A tenant needs a backup most when a release has failed, so an action waits only for a change that may still succeed. */
-export function mayBegin({ isHookBusy, pending, isTaken, isChanging, isStuck, isNested }: BeginFacts): boolean {
+export function mayBeginAction({ isHookBusy, pending, isTaken, isChanging, isStuck, isNested }: ActionFacts): boolean {
   // An install hook may be what brings the data.
   if (isHookBusy || isTaken || pending.some((event) => event.endsWith("-install"))) return false;
   return !isChanging || isStuck || (isNested && pending.length === 0);
 }
 
-export function turnOfActions(hooks: PassHooks | undefined, judged: Judged): MayBegin {
+export function slotForActions(hooks: PassHooks | undefined, judged: JudgedChildren): MayBeginAction {
   const { problems } = judged;
-  const { phase, inherited } = hooks?.store.record ?? emptyRecord;
+  const { phase, inherited } = hooks?.store.record ?? emptyHookRecord;
   return async (isNested) =>
-    mayBegin({
+    mayBeginAction({
       isHookBusy: hooks?.runner.state === "busy",
       pending: hooks?.runner.pending(hooks.due).map(({ event }) => event) ?? [],
       isTaken: problems.some(({ is }) => is === "foreign" || (is === "value taken" && !isNested)),
@@ -51,15 +51,15 @@ export function turnOfActions(hooks: PassHooks | undefined, judged: Judged): May
     });
 }
 
-async function getsNowhere({ problems, waitingFor, context }: Judged): Promise<boolean> {
+async function getsNowhere({ problems, waitingFor, context }: JudgedChildren): Promise<boolean> {
   const { kind, waitedMs = 0 } = context;
   if (problems.length > 0 || waitingFor?.hasFailed || waitedMs >= kind.deadlineMs) return true;
   if (waitingFor?.live === undefined || waitedMs < deadlockMs) return false;
-  return (await activePodsOf(waitingFor.live, context).catch(ifForbidden(() => []))).some(isStuck);
+  return (await activePodsOf(waitingFor.live, context).catch(ifForbidden(() => []))).some(isStuckPod);
 }
 
 /** A hook waits for the running action of its instance, and then for those of the nested instances. It ends only a verification, because any other may be a restore. */
-export function turnOfHooks(context: PassContext): Turn {
+export function slotForHooks(context: PassContext): HookSlot {
   return {
     async take() {
       const actions = new ActionRunner(context);
@@ -67,7 +67,7 @@ export function turnOfHooks(context: PassContext): Turn {
       const wait = await actions.advance();
       if (wait === undefined) return announceHook(context);
       const { live, recheckMs } = wait;
-      const advice = live ? `. To give the action up: ${remedy("DeleteJobOrPod", argumentsFor(live))}` : "";
+      const advice = live ? `. To give the action up: ${remedy("DeleteJobOrPod", kubectlArgumentsFor(live))}` : "";
       const message = `it starts when the action ${actions.running?.action} has finished: ${wait.message.replace(/\.$/, "")}${advice}`;
       return { message, hasFailed: false, recheckMs };
     },

@@ -2,7 +2,7 @@ import type { Compiled, JsonObject, KubernetesObject } from "@slipway/objects";
 import type { Selection } from "../../guest/protocol.ts";
 
 /** What the render of one made-up spec has shown. */
-export interface Order {
+export interface TrialResult {
   readonly spec: JsonObject;
   /** With hooks, actions and verifications. Empty if the render has failed. */
   readonly children: readonly KubernetesObject[];

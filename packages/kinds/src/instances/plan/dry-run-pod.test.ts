@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isNewRefusal, trialPodOf } from "./trial-pod.ts";
+import { dryRunPodOf, isNewRefusal } from "./dry-run-pod.ts";
 
 test.each([
   ["memory is 1Gi", undefined, true],
@@ -15,6 +15,6 @@ test("a claim template gives the pod its volume, in place of one of the same nam
     template: { spec: { volumes: [{ name: "data", emptyDir: {} }] } },
     volumeClaimTemplates: [{ metadata: { name: "data" } }],
   };
-  const pod = trialPodOf({ apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name: "db" }, spec });
+  const pod = dryRunPodOf({ apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name: "db" }, spec });
   expect(pod.spec).toEqual({ volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-db-0" } }] });
 });

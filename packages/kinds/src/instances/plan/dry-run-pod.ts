@@ -12,7 +12,7 @@ export function changesTemplate(change: Change): boolean {
   return "differences" in change && change.differences.some(({ path }) => path.startsWith(template));
 }
 
-interface Trial {
+interface PodDryRun {
   readonly pod: KubernetesObject;
   /** Stands for the live template. */
   readonly live: KubernetesObject | undefined;
@@ -20,12 +20,12 @@ interface Trial {
   readonly mayLift: (refusal: string) => boolean;
 }
 
-export function trialOf(target: Target, plan: PassPlan): Trial {
+export function preparePodDryRun(target: Target, plan: PassPlan): PodDryRun {
   const workload = plan.live.get(target.key);
-  const live = workload && trialPodOf(workload);
+  const live = workload && dryRunPodOf(workload);
   const written = plan.changes.flatMap((each) => (each.action === "unchanged" ? [] : each.target));
   const coming = [...written, ...plan.hooks].filter(({ key }) => !plan.live.has(key));
-  const { pod, replaced } = withExistingReferences(trialPodOf(target.body), live, (kind, name) =>
+  const { pod, replaced } = withExistingReferences(dryRunPodOf(target.body), live, (kind, name) =>
     coming.some(({ ref }) => ref.kind === kind && ref.name === name),
   );
   const account = textAt(pod, "spec", "serviceAccountName") || "default";
@@ -41,7 +41,7 @@ export function trialOf(target: Target, plan: PassPlan): Trial {
 const makers: Readonly<Record<string, string>> = { Deployment: "ReplicaSet", CronJob: "Job" };
 
 /** Has what the workload's controller would add, as far as validation and policies depend on it. */
-export function trialPodOf(workload: KubernetesObject): KubernetesObject {
+export function dryRunPodOf(workload: KubernetesObject): KubernetesObject {
   const ref = refOf(workload);
   const template = objectAt(workload, ...(podTemplatePath(ref) ?? []));
   const claims = objectsAt(workload, "spec", "volumeClaimTemplates").map((each) => textAt(each, "metadata", "name"));

@@ -3,7 +3,7 @@ import { formatKey } from "../../definition/names.ts";
 import type { InstancePass } from "../instance-pass.ts";
 
 /** Leaves an Event about a deletion, and a log line, because a terminating namespace takes no Event. */
-export async function warn(
+export async function warnOfDeletion(
   reason: "HookSkipped" | "LeftBehind",
   message: string,
   { instance, kind }: InstancePass,
