@@ -27,6 +27,15 @@ const newSecret = [
 ];
 
 export const cases: readonly (readonly [title: string, history: History])[] = [
+  [
+    "kinds that have all arrived without a list go out as one release",
+    {
+      kinds,
+      trees: three,
+      isUnannotated: true,
+      steps: [commit({ Store: renamed, Front: { version: 1 }, Shop: renamed }), rest, allRun("1 1 1")],
+    },
+  ],
   ...variants<Pick<History, "steps" | "timing">>(
     "a good release that restarts a sibling is not stopped",
     {

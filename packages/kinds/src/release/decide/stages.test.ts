@@ -93,7 +93,7 @@ test.for([
   ["an edit does not end that time", "a/1 new down Edited, b/1, c/1 new", watched(1), "holds"],
   ["a stage needs approval", "b/1 new, c/1", {}, "Approval"],
   ["it has it", "b/1 new, c/1", { approved: ["*"] }, "c/1"],
-  ["nowFlag skips waits and windows", "a/1 new, b-odd/1", { isHurried: true }, "b-odd/1"],
+  ["--now skips waits and windows", "a/1 new, b-odd/1", { isHurried: true }, "b-odd/1"],
   ["but no approval", "c/1", { isHurried: true }, "Approval"],
   ["an unproved stage waits for its window", "a-shut/1, b/1", {}, "Window"],
   ["an unreadable window holds", "a-odd/1", {}, "Window"],
@@ -137,7 +137,7 @@ test.for([
   ["a/1 new, c/1", "at once, which also counts as an approval:"],
   ["a-shut/1, c/1", "at once, which also counts as an approval:"],
   ["a/1 new, b/1", "at once:"],
-] as const)("the advice to hurry says whether it approves: %s", ([instances, expected]) => {
+] as const)("the advice to go on at once says whether it approves: %s", ([instances, expected]) => {
   expect(write(given(instances)).status.gate?.message).toContain(expected);
 });
 

@@ -248,3 +248,24 @@ describe("a wave that runs out of time", () => {
     expect(after(false, "a/mute waiting", 120_000)).toMatchObject({ wave: ["a/done", "a/busy"], skipped: ["a/mute"] });
   });
 });
+
+describe("a new leader", () => {
+  test.for([
+    { title: "lags", other: "a/z" },
+    { title: "is paused, and may be owed a proof", other: "a/z paused" },
+  ])("checks an instance that $title before it goes on", ({ other }) => {
+    const facts = { ...given(["a/x new Unchanged", other], { rollout: first }), isUnchecked: () => true };
+    expect(decide(facts).scheduled.step).toMatchObject({ do: "check", keys: ["a/z"], mayReject: false });
+  });
+
+  test("checks who is due although the stage has its proof", () => {
+    const facts = { ...given(["a/x new Changed", "a/z"], { rollout: first }), isUnchecked: () => true };
+    expect(decide(facts).scheduled.step).toMatchObject({ do: "check", keys: ["a/z"] });
+  });
+
+  test("goes on after the first wave", () => {
+    const facts = given(["a/x new", "a/y"], { rollout: first });
+    expect(decide(facts, { informedMs: 3_000 }).status.wave).toEqual(["a/y"]);
+    expect(decide(facts, { informedMs: 3_000, nowMs: 3_000 }).status.wave).toEqual(["a/y"]);
+  });
+});
