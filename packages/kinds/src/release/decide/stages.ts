@@ -30,8 +30,6 @@ function moveStage(release: Release, standings: Standings, all: Standings): Step
   const behind = standings.filter((each) => each.is === "behind");
   const due = behind.filter(({ gates }) => gates.length === 0);
   if (due.length === 0) return awaitGates(behind.filter(({ gates }) => gates[0]?.is === "approval"));
-  const check = checkDue(release, due);
-  if (check !== undefined) return check;
 
   const early = release.activeKinds.map((kind) => awaitEarlyCanary(kind, release, all)).find(Boolean);
   if (early !== undefined) {
@@ -45,15 +43,6 @@ function moveStage(release: Release, standings: Standings, all: Standings): Step
   const settled = due.filter((each) => !each.isSettling || !wouldTry(each, unproved));
   if (settled.length > 0) return verifyAndBegin(release, settled, standings, all);
   return { do: "wait", for: "settling", trees: due, as: "canary" };
-}
-
-/** The changes and verifications of a tree decide on its turn, so a leader checks those that are new, edited or unknown to it. */
-function checkDue({ activeKinds }: Release, due: readonly Behind[]): Step | undefined {
-  const unknown = due.flatMap(({ target }) =>
-    target.lagging.filter(({ kind, instance }) => kind.isUnchecked?.(instance.key)),
-  );
-  const kind = activeKinds.find((each) => unknown.some((member) => member.kind === each));
-  return kind && { do: "check", kind, keys: keysOf(unknown.filter((each) => each.kind === kind)), mayReject: false };
 }
 
 /** A tree that may just have been starting when it got the revision is the canary, until another has proved that. */

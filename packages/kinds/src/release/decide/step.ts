@@ -59,10 +59,10 @@ export function nextStep(release: Release, standings: readonly Standing[]): Step
       release.settings.minReadySeconds,
     ) ??
     (halted && !isUrgentTurn ? undefined : verifyMoved(release, standings)) ??
-    checkNewcomers(release, standings) ??
     beginUrgentTurn(release, standings, urgent) ??
     halted ??
     (behind.length > 0 ? paused : undefined) ??
+    checkUnknown(release) ??
     takeStages(release, standings);
   return awaitFirstLook(release, standings, step) ?? step;
 }
@@ -76,18 +76,13 @@ function check({ activeKinds, snapshot }: Release): Step | undefined {
   return undefined;
 }
 
-/** To tell who can prove a stage, a leader also checks those that are held, are new, or were checked by an earlier leader. */
-function checkNewcomers({ activeKinds, settings }: Release, standings: readonly Standing[]): Step | undefined {
+/** Without this check, a leader cannot tell what the revision changes in instances that are new, edited, held or checked by another leader. */
+function checkUnknown({ activeKinds, snapshot }: Release): Step | undefined {
   for (const kind of activeKinds) {
-    const isUnknown = ({ kind: own, instance, leftOut }: Member): boolean =>
-      own === kind &&
-      instance.revision !== kind.latest &&
-      leftOut !== "deleted" &&
-      kind.isUnchecked?.(instance.key) === true;
-    const keys = settings.stages
-      .map((_, index) => standings.filter(({ stage }) => stage === index))
-      .flatMap((stage) => (lacksProof(kind, stage) ? stage : []))
-      .flatMap(({ members }) => members.filter(isUnknown).map(({ instance }) => instance.key));
+    const keys = snapshot.forest
+      .membersOf(kind)
+      .filter((each) => lags(each) || (needsProof(kind) && each.leftOut !== "deleted"))
+      .flatMap(({ instance: { key, revision } }) => (revision !== kind.latest && kind.isUnchecked?.(key) ? key : []));
     if (keys.length > 0) return { do: "check", kind, keys, mayReject: false };
   }
   return undefined;
