@@ -263,9 +263,9 @@ describe("a new leader", () => {
     expect(decide(facts).scheduled.step).toMatchObject({ do: "check", keys: ["a/z"] });
   });
 
-  test("goes on after the first wave", () => {
+  test("looks at the first wave too before it goes on", () => {
     const facts = given(["a/x new", "a/y"], { rollout: first });
-    expect(decide(facts, { informedMs: 3_000 }).status.wave).toEqual(["a/y"]);
+    expect(decide(facts, { informedMs: 3_000 }).status.wave).toEqual(["a/x"]);
     expect(decide(facts, { informedMs: 3_000, nowMs: 3_000 }).status.wave).toEqual(["a/y"]);
   });
 });

@@ -64,7 +64,7 @@ export function nextStep(release: Release, standings: readonly Standing[]): Step
     (behind.length > 0 ? paused : undefined) ??
     checkUnknown(release) ??
     takeStages(release, standings);
-  return awaitFirstLook(release, standings, step) ?? step;
+  return awaitFirstLook(release, step) ?? step;
 }
 
 /** Every instance that would move is rendered with the new code before any of them does. */
@@ -195,16 +195,11 @@ function beginUrgentTurn(
     : { do: "wait", for: "settling", trees: urgent, as: "fix" };
 }
 
-/** Trees of earlier turns may have gone down unnoticed while there was no leader. */
-function awaitFirstLook(
-  { snapshot, activeKinds, wave }: Release,
-  standings: readonly Standing[],
-  step: Step,
-): Step | undefined {
+/** Without this wait, a new leader would go on by old statuses, although trees have gone down while there was no leader. */
+function awaitFirstLook({ snapshot, activeKinds }: Release, step: Step): Step | undefined {
   const { nowMs, informedMs = 0 } = snapshot;
-  const goesOn =
-    step.do === "move" || (step.do === "complete" && (step.later.length === 0 || activeKinds.some(isUnderWay)));
-  if (informedMs <= nowMs || !goesOn || !activeKinds.some(({ state }) => state.waves)) return undefined;
-  const hasEarlier = standings.some(({ members }) => members.some((each) => hasMoved(each) && !wave.has(each)));
-  return hasEarlier ? { do: "wait", for: "firstLook", untilMs: informedMs } : undefined;
+  if (informedMs <= nowMs || !activeKinds.some(({ state }) => state.waves)) return undefined;
+  // Without this exception, a stable revision that only waits for windows would turn unready at each change of the leader.
+  const endsWatching = step.do === "complete" && (step.later.length === 0 || activeKinds.some(isUnderWay));
+  return step.do === "move" || endsWatching ? { do: "wait", for: "firstLook", untilMs: informedMs } : undefined;
 }
