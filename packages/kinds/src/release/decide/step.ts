@@ -47,7 +47,8 @@ export function nextStep(release: Release, standings: readonly Standing[]): Step
     const last = activeKinds.filter(({ name }) => turn.moved.includes(name));
     const seconds = Math.max(0, ...last.map(({ settings }) => settings.minReadySeconds ?? 0));
     const held = isUrgentTurn ? undefined : ((endsTurn ? undefined : halted) ?? paused);
-    return held ?? awaitMinReady(release, [...release.wave], seconds) ?? continueTurn(release, turn, moving);
+    const next = held ?? awaitMinReady(release, [...release.wave], seconds) ?? continueTurn(release, turn, moving);
+    return awaitFirstLook(release, next) ?? next;
   }
 
   const step =
@@ -130,14 +131,14 @@ function awaitMinReady(
   const isWatched =
     turn?.health !== "down" || [...wave].some(({ instance }) => instance.change?.tree?.state === "Changed");
   if (seconds === 0 || members.length === 0 || !isWatched) return undefined;
-  const { nowMs, informedMs = 0 } = snapshot;
+  const { nowMs } = snapshot;
   const stored = Math.max(...activeKinds.map(({ state }) => Date.parse(state.readySince ?? "") || nowMs));
   // An instance may have been unready between two looks.
   const sinceMs = members.reduce(
     (last, { instance }) => Math.max(last, Math.min(instance.readySinceMs ?? 0, nowMs)),
     stored,
   );
-  const untilMs = Math.max(sinceMs + seconds * 1000, informedMs);
+  const untilMs = sinceMs + seconds * 1000;
   return untilMs > nowMs ? { do: "wait", for: "minReady", sinceMs, seconds, untilMs } : undefined;
 }
 
