@@ -111,15 +111,9 @@ function move(
   const next = lagging.map(nextInTree);
   const members = activeKinds.flatMap((kind) =>
     next
-      .flatMap((some) =>
-        widen(
-          some.filter((each) => each.kind === kind),
-          turn,
-        ).map((member, place) => ({ member, place })),
-      )
-      .sort((a, b) => a.place - b.place) // each tree gets a member into the wave before any gets a second
-      .slice(0, maxWaveOf(kind.settings))
-      .map(({ member }) => member),
+      .map((some) => some.filter((each) => each.kind === kind))
+      .flatMap((some) => widen(some, turn))
+      .slice(0, maxWaveOf(kind.settings)),
   );
   return {
     do: "move",
