@@ -90,7 +90,6 @@ export function gatesOf(tree: Tree, { lagging }: Target, release: Release): read
 
   const action = findAction(tree);
   if (action !== undefined) gates.push({ is: "action", action });
-  if (release.snapshot.kinds.length === 1) return gates;
 
   const paused = lagging.flatMap(({ ancestors }) => ancestors).find((each) => isPaused(each.kind));
   if (paused !== undefined) gates.push({ is: "pause", kind: paused.kind });
