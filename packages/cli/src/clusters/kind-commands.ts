@@ -1,7 +1,7 @@
 /** `kinds approve`, `resume` and `undo` for a list of environments. */
 
 import { findRelease, printable } from "@slipway/kinds/operations";
-import { standingInRelease } from "@slipway/kinds/release";
+import { progressInCluster } from "@slipway/kinds/release";
 import { SlipwayError, textAt } from "@slipway/objects";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { PlanFlags } from "../flags/set-flags.ts";
@@ -125,7 +125,7 @@ async function readKindsOf(
       const isRequired = wanted !== undefined && name === found.definition.metadata.name;
       return given.length > 0 || isRequired
         ? given
-        : { name, kind: each.spec.kind, revision, ...standingInRelease(each, revision) };
+        : { name, kind: each.spec.kind, revision, ...progressInCluster(each, revision) };
     });
   return { own: among([found.definition]), all: among(found.release), linked: among(found.linked) };
 }

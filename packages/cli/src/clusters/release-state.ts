@@ -1,10 +1,10 @@
 /** How far a release of kinds has come in one cluster. The cluster holds all of that state. */
 import { type KindDefinition, kindDefinitionKind } from "@slipway/kinds/definitions";
 import { isKindDefinition } from "@slipway/kinds/operations";
-import { type ReleaseStanding, standingInRelease } from "@slipway/kinds/release";
+import { type ClusterProgress, progressInCluster } from "@slipway/kinds/release";
 import { type Compiled, isJsonObject, type KubeClient } from "@slipway/objects";
 
-export interface ReleasedKind extends ReleaseStanding {
+export interface ReleasedKind extends ClusterProgress {
   /** Of its definition. */
   readonly name: string;
   readonly kind: string;
@@ -31,7 +31,7 @@ export async function readRelease(
         | KindDefinition
         | undefined; // by its CRD
       const { name: revision } = await findRevision(definition, present, { client, signal });
-      return { name, kind: definition.spec.kind, revision, ...standingInRelease(present, revision) };
+      return { name, kind: definition.spec.kind, revision, ...progressInCluster(present, revision) };
     }),
   );
 }

@@ -2,7 +2,7 @@
 
 export { statusOf, withdrawnOf } from "../definition/definition-status.ts";
 export type { KindDefinition } from "../definition/kind-definition.ts";
-export { type ReleaseStanding, standingInRelease } from "./decide/next-cluster.ts";
+export { type ClusterProgress, progressInCluster } from "./decide/next-cluster.ts";
 export { treeVerdicts } from "./decide/verdict.ts";
 export { type RolloutInstance, rolloutInstanceOf } from "./stored/instance.ts";
 export { kindPhaseOf, type RevisionState, revisionStateOf, stateOf } from "./stored/report.ts";

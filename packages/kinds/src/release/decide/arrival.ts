@@ -110,7 +110,9 @@ export function findArrivalWait(
   // While a sync is still delivering linked kinds, the next of them may belong to this release.
   const unlisted = all.filter((each) => isArriving(each) && listOf(each) === undefined);
   const isOpen = arriving.some((each) => unlisted.includes(each)) && unlisted.some(({ isRecent }) => isRecent);
-  return isOpen && arriving.length < all.length ? { for: "gathering" } : undefined;
+  // Without this exception, even a fix would wait five seconds although no kind is left that could follow.
+  const mayGrow = arriving.length < all.length;
+  return isOpen && mayGrow ? { for: "gathering" } : undefined;
 }
 
 /** Whether `kind` has to go out before the `retiring` kinds, because its instances may set the fields that those remove. */

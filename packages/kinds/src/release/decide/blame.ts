@@ -28,7 +28,8 @@ export function isAffected({ kind, instance: { key, revision, change } }: Member
   if (revision !== kind.latest) return mayChange;
   // A later edit replaces the state, but the note on a tree keeps what the move itself has done.
   const state = change?.state === "Edited" ? change.tree?.state : change?.state;
-  return state === "Changed" || state === "Recovering" || (state !== "Unchanged" && mayChange);
+  if (state === "Changed" || state === "Recovering") return true;
+  return state !== "Unchanged" && mayChange;
 }
 
 /** Who has to be ready once a member has moved: itself first, and those in and above its tree that were not down already. */
@@ -87,13 +88,12 @@ export function findRegression(member: Member): MemberVerification | undefined {
     if (each.after?.isEdited) return false;
     // The result stands although the move has changed nothing else, or the tree was edited after the run.
     if (ranBefore(each, member)) return isUnproven(instance.revision, kind) || releaseAnswersFor(member);
-    return (
-      !wasDown && (releaseAnswersFor(member) || (isUnproven(instance.revision, kind) && !tree.some(releaseAnswersFor)))
-    );
+    const isOnlySuspect = isUnproven(instance.revision, kind) && !tree.some(releaseAnswersFor);
+    return !wasDown && (releaseAnswersFor(member) || isOnlySuspect);
   });
 }
 
-/** Whether a member's move has taken down one of its judges, or has made a verification fail. */
+/** Whether a member's move has taken down an instance that has to stay ready, or has made a verification fail. */
 function hasDoneHarm(member: Member): boolean {
   if (member.leftOut !== undefined) return false;
   return (

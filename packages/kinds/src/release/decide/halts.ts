@@ -5,10 +5,17 @@ import type { Release } from "./release.ts";
 import { lags } from "./trees.ts";
 
 export interface Halt {
+  readonly do: "wait";
   readonly for: "halt";
   /** The kind on which a person has to act. */
   readonly by: Kind;
   readonly state: "stopped" | "refused" | "withdrawn" | "halted by an undo";
+}
+
+export interface Pause {
+  readonly do: "wait";
+  readonly for: "pause";
+  readonly by: Kind;
 }
 
 function concerning({ kinds, activeKinds, snapshot }: Release): readonly Kind[] {
@@ -22,11 +29,11 @@ export function findHalt(release: Release): Halt | undefined {
   const refused =
     concerning(release).find(({ refusal }) => refusal === "other") ??
     release.snapshot.kinds.find(({ hasValidStages }) => !hasValidStages);
-  if (refused !== undefined) return { for: "halt", by: refused, state: "refused" };
+  if (refused !== undefined) return { do: "wait", for: "halt", by: refused, state: "refused" };
   const stopped = concerning(release).find(isStopped);
-  if (stopped !== undefined) return { for: "halt", by: stopped, state: "stopped" };
+  if (stopped !== undefined) return { do: "wait", for: "halt", by: stopped, state: "stopped" };
   const halted = release.activeKinds.find((each) => findUndone(each, release).length > 0);
-  return halted && { for: "halt", by: halted, state: "halted by an undo" };
+  return halted && { do: "wait", for: "halt", by: halted, state: "halted by an undo" };
 }
 
 /** The kinds whose undo halts `kind`, which then needs its own `resume`. */
@@ -35,10 +42,9 @@ export function findUndone({ state }: Kind, release: Release): readonly Kind[] {
 }
 
 /** The pause of a nested kind counts only while that has something to roll out. */
-export function findPause(release: Release): Kind | undefined {
+export function findPause(release: Release): Pause | undefined {
   const { kinds, snapshot } = release;
-  return concerning(release).find(
-    (each) =>
-      isPaused(each) && (kinds.includes(each) || (isUnderWay(each) && snapshot.forest.membersOf(each).some(lags))),
-  );
+  const hasLagging = (kind: Kind): boolean => isUnderWay(kind) && snapshot.forest.membersOf(kind).some(lags);
+  const by = concerning(release).find((each) => isPaused(each) && (kinds.includes(each) || hasLagging(each)));
+  return by && { do: "wait", for: "pause", by };
 }

@@ -6,7 +6,7 @@ import { isUnproven } from "../stored/revisions.ts";
 import type { Snapshot } from "./release.ts";
 import type { Member } from "./trees.ts";
 
-/** Returns `undefined` if the tree runs only stable revisions. The tree is not in the middle of a turn. */
+/** The revision for a new child of `parent`, whose tree is not taking a turn. `undefined` stands for the stable one. */
 export function revisionInTree(kind: Kind, parent: Member): string | undefined {
   const movedMs = ({ instance }: Member): number => Date.parse(instance.change?.tree?.movedAt ?? "") || 0;
   const others = parent.tree
@@ -29,7 +29,10 @@ export function revisionInTree(kind: Kind, parent: Member): string | undefined {
   return undefined;
 }
 
-/** For the record: an entry follows the stable revision of `kind` until the other kind has a new revision, and stays while it is in use. */
+/**
+ * The next `beside` of a kind's state. An entry follows this kind's stable revision until the other kind has a new one, and stays
+ * while it is in use.
+ */
 export function besideOf(kind: Kind, { kinds }: Snapshot): Readonly<Record<string, string>> | undefined {
   if (!kinds.some(({ nested }) => nested.includes(kind.name))) return undefined;
   const known = kind.state.beside ?? {};

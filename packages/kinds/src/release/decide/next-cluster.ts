@@ -15,23 +15,23 @@ const words = {
   proved: "is proved",
 } as const;
 
-export interface ReleaseStanding {
+export interface ClusterProgress {
   /** `absent`: the kind's latest revision is another one. */
   readonly state: keyof typeof words;
-  /** Follows the kind's name. */
+  /** The state in words, which follow the kind's name. */
   readonly words: string;
   /** Whether the next cluster has to wait. */
   readonly holdsUp: boolean;
 }
 
-export function standingInRelease(definition: KubernetesObject | undefined, revision: string): ReleaseStanding {
+export function progressInCluster(definition: KubernetesObject | undefined, revision: string): ClusterProgress {
   const state = stateIn(definition, revision);
   const isIdle = state === "approval" && statusOf(definition).rollout?.gate?.changesNothing === true;
   return { state, words: words[state], holdsUp: state !== "proved" && !isIdle };
 }
 
 /** A revision is stable once it has its proof, although some tenants may still wait for their windows or actions. */
-function stateIn(definition: KubernetesObject | undefined, revision: string): ReleaseStanding["state"] {
+function stateIn(definition: KubernetesObject | undefined, revision: string): ClusterProgress["state"] {
   const { revision: latest, rollout } = statusOf(definition);
   if (definition !== undefined && withdrawnOf(definition).includes(revision)) return "withdrawn";
   if (definition === undefined || latest !== revision) return "absent";

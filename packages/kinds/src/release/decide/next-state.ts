@@ -141,6 +141,7 @@ function afterWait(kind: Kind, step: Step & { do: "wait" }, scheduled: Scheduled
         ),
       };
     case "pause":
+      // Without its turn, a tree that a pause has left halfway would have to wait at every gate again.
       return scheduled.standings.some(({ is }) => is === "moving")
         ? inTurn(kind, scheduled, undefined)
         : afterTurn(kind, scheduled);
@@ -201,10 +202,9 @@ function withStage({ state, name }: Kind, { release, step, standings }: Schedule
     (each) => stageIdOf(each) === state.watched?.stage && !passed.includes(stageIdOf(each)),
   );
   // The time begins anew once a stage has recovered, or has a proof again.
+  const isInterrupted = step.do === "wait" ? step.for === "outage" || step.for === "witness" : step.do === "stop";
   const counts =
-    step.do !== "stop" &&
-    !(step.do === "wait" && (step.for === "outage" || step.for === "witness")) &&
-    standings.some((each) => each.stage === index && each.is === "updated" && each.proves.length > 0);
+    !isInterrupted && standings.some((each) => each.stage === index && each.is === "updated" && each.proves.length > 0);
   const watched =
     index < 0 || state.watched === undefined ? undefined : counts ? state.watched : { stage: state.watched.stage };
   const stage = step.stage === undefined ? state.stage : reached < Infinity ? reached + 1 : undefined;

@@ -80,7 +80,8 @@ export function waveOf({ state }: Kind, turn: Turn | undefined): readonly string
 /** A stable revision has work too, for example when a window opens or a pause ends. */
 function hasWork(kind: Kind, forest: Forest): boolean {
   if (kind.isWithdrawn || kind.refusal === "other") return false;
-  if (isUnderWay(kind) || isArriving(kind) || kind.state.waves || kind.state.stopped) return true;
+  const hasBegun = kind.state.waves || kind.state.stopped;
+  if (isUnderWay(kind) || isArriving(kind) || hasBegun) return true;
   return forest.membersOf(kind).some((each) => lags(each) || isFailing(each));
 }
 
@@ -89,8 +90,11 @@ function catchesUpWith(late: Kind, other: Kind, forest: Forest): boolean {
   if (isUnderWay(late)) return false;
   if (late.state.turn?.target.includes(other.name)) return true;
   const hasMissed = ({ kind, instance: { key, revision }, leftOut }: Member): boolean => {
-    if (kind !== other || leftOut !== undefined || revision === "" || isUnproven(revision, kind)) return false;
-    return revision !== kind.stable || (!isUnderWay(kind) && kind.state.wave?.includes(key) === true);
+    if (kind !== other || leftOut !== undefined) return false;
+    if (revision === "" || isUnproven(revision, kind)) return false;
+    // Without this, the two kinds would part as soon as one has moved, and leave the tree with half.
+    const isCatchingUp = !isUnderWay(kind) && kind.state.wave?.includes(key) === true;
+    return revision !== kind.stable || isCatchingUp;
   };
   return forest.membersOf(late).some((each) => lags(each) && each.tree.some(hasMissed));
 }

@@ -1,11 +1,4 @@
-/**
- * The scheduler. It is pure, so the same stored state gives the same steps:
- *
- *     definitions, instances, decisions, records, the time ──▶ target ──▶ standing ──▶ step ──▶ statuses
- *
- * `target.ts`, `standing.ts`, `step.ts`, `stages.ts` and `waves.ts` say who moves next, and why. `round.ts` and
- * `verification.ts` add the verifications.
- */
+/** The scheduler, which `../README.md` explains. It is pure, so the same stored state and time give the same steps. */
 
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import type { VerificationRequest } from "../../record/verifications.ts";
@@ -26,6 +19,7 @@ export interface Cluster extends Leader {
   readonly definitions?: readonly KindDefinition[] | undefined;
 }
 
+/** All that the scheduler has decided about one release. */
 export interface Scheduled {
   readonly release: Release;
   readonly standings: readonly Standing[];
@@ -34,7 +28,7 @@ export interface Scheduled {
 }
 
 /**
- * Decides the next step of each release of some linked kinds. Every kind is a member of one.
+ * Decides the next step of each release of some linked kinds. Every kind is in one release.
  *
  * @param linked each kind after those that it nests
  */
@@ -63,7 +57,10 @@ export function schedule(linked: readonly KindFacts[], cluster: Cluster): readon
   });
 }
 
-/** By instance. A release asks all members of its trees, whichever releases their kinds are in, and one that waits for the answer comes first. */
+/**
+ * The verifications that a kind's instances are to run, by key. If two releases ask one instance, the one that waits for the answer
+ * wins, or it would wait for ever.
+ */
 export function requestsFor(kind: Kind, all: readonly Scheduled[]): ReadonlyMap<string, VerificationRequest> {
   const isWaiting = ({ step }: Scheduled): number => Number(step.do === "wait" && step.for === "verification");
   const asked = all.toSorted((a, b) => isWaiting(a) - isWaiting(b)).flatMap(({ requests }) => [...requests]);

@@ -8,7 +8,7 @@ import { isUnderWay, type Kind } from "../stored/kind.ts";
 import type { Member, Tree } from "./trees.ts";
 
 export interface Settings {
-  /** The longest list. It has one stage if no kind declares any. */
+  /** The longest list of stages among those kinds. It has one stage if no kind declares any. */
   readonly stages: readonly RolloutStage[];
   readonly hasStages: boolean;
   readonly maxWave: number;
@@ -36,14 +36,14 @@ export function settingsOf(kinds: readonly Kind[], trees: readonly Tree[], all: 
   };
 }
 
-/** The members of one tree are in the latest stage that any kind at or above them gives. Cluster-scoped instances come last. */
+/** The index of a tree's stage, which is the latest that any kind at or above these members gives. Cluster-scoped instances come last. */
 export function stageOf(members: readonly Member[], { stages }: Settings): number {
   const namespace = members[0]?.instance.namespace ?? "";
   if (stages.length === 1 || namespace === "") return stages.length - 1;
   return Math.max(...members.flatMap(lineOf).map(({ kind }) => kind.calendar.stageOf(namespace)));
 }
 
-/** A member is watched as long as any kind at or above it in its tree asks. */
+/** How long a member's stage is watched: as long as any kind at or above it in its tree asks. */
 export function waitSecondsOf(member: Member): number {
   const line = lineOf(member).filter(({ tree }) => tree === member.tree);
   return Math.max(...line.map(({ kind }) => stageIn(kind, member).waitSeconds ?? 0));

@@ -13,6 +13,7 @@ import { awaitPostponed, verifyAndBegin, verifyMoved } from "./verification-step
 
 type Standings = readonly Standing[];
 
+/** The step of the first stage that has something to do. After the last stage, the release completes if it has its proofs. */
 export function takeStages(release: Release, all: Standings): Step {
   for (const stage of release.settings.stages.keys()) {
     const standings = all.filter((each) => each.stage === stage);
@@ -25,7 +26,7 @@ export function takeStages(release: Release, all: Standings): Step {
   return { ...(step ?? { do: "complete", later }), stage: Infinity };
 }
 
-/** Returns `undefined` if nobody in the stage can move now, nor after an approval. */
+/** Begins the next turn of a stage. Returns `undefined` if nobody in it can move now, nor after an approval. */
 function moveStage(release: Release, standings: Standings, all: Standings): Step | undefined {
   const behind = standings.filter((each) => each.is === "behind");
   const due = behind.filter(({ gates }) => gates.length === 0);
@@ -36,30 +37,31 @@ function moveStage(release: Release, standings: Standings, all: Standings): Step
     const stalled = due.filter(({ tree }) => tree.some(({ instance }) => instance.stall)); // the release may be what they lack
     return stalled.length === 0 ? early : verifyAndBegin(release, stalled, standings, all);
   }
-  // Nobody watches the turn of a tree that is not ready, so one that is about to be ready is awaited as the canary.
   // The only tree moves at once, because the release may be what it lacks.
   const isAlone = all.length === 1 && !release.activeKinds.some(({ state }) => state.waves);
   const unproved = isAlone ? [] : release.activeKinds.filter((kind) => lacksProof(kind, standings));
+  // Without this wait, trees that are just starting would count as down, and get an unproved revision unwatched.
   const settled = due.filter((each) => !each.isSettling || !wouldTry(each, unproved));
   if (settled.length > 0) return verifyAndBegin(release, settled, standings, all);
   return { do: "wait", for: "settling", trees: due, as: "canary" };
 }
 
-/** A tree that may just have been starting when it got the revision is the canary, until another has proved that. */
+/** Without this wait, a revision that has broken an instance while that was starting would go on to a second one. */
 function awaitEarlyCanary(kind: Kind, release: Release, all: Standings): Step | undefined {
-  const { canary: tried } = kind.state;
-  const [canary] = tried?.wasSettling && !isWaived(release) ? release.snapshot.forest.membersOf(kind, [tried.key]) : [];
-  if (canary === undefined || !hasMoved(canary) || canary.instance.trouble?.reason === "RenderFailed") return undefined;
-  if (
-    !lacksProof(
-      kind,
-      all.filter(({ tree }) => tree !== canary.tree),
-    )
-  )
-    return undefined;
-  const own = all.filter(({ tree }) => tree === canary.tree);
-  if (own[0]?.is === "failed") return { do: "wait", for: "proof", kind, keys: [canary.instance.key] };
+  const { canary } = kind.state;
+  if (!canary?.wasSettling || isWaived(release)) return undefined;
+  const [member] = release.snapshot.forest.membersOf(kind, [canary.key]);
+  if (member === undefined || !hasMoved(member) || hasFailedRender(member)) return undefined;
+  const others = all.filter(({ tree }) => tree !== member.tree);
+  if (!lacksProof(kind, others)) return undefined;
+  const own = all.filter(({ tree }) => tree === member.tree);
+  if (own[0]?.is === "failed") return { do: "wait", for: "proof", kind, keys: [canary.key] };
   return awaitSteady(kind, release, own);
+}
+
+/** A render that fails changes no child. If it counted, one tenant's bad spec would hold up the release for all. */
+function hasFailedRender(member: Member): boolean {
+  return hasMoved(member) && member.instance.trouble?.reason === "RenderFailed";
 }
 
 /** What keeps the release from going on to the next stage. One that has nobody who could prove it is passed over. */
@@ -89,7 +91,7 @@ function watch(release: Release, stage: number, standings: Standings, kinds: rea
   if (lost !== undefined) return { do: "wait", for: "witness", kind: lost, keys: keysOf(owedBy(lost, standings)) };
 
   const proved = kinds.filter((kind) => hasProof(kind, standings));
-  // The wait goes on although the tree that has asked for it is gone.
+  // Without this, deleting the tree that has asked for the wait would end it early.
   const begun = kinds.some(({ state }) => state.watched?.stage === id) ? settings.stages[stage]?.waitSeconds : 0;
   const seconds = standings.reduce((most, { members }) => Math.max(most, ...members.map(waitSecondsOf)), begun ?? 0);
   if (proved.length === 0 || seconds === 0) return undefined;
@@ -102,14 +104,15 @@ function watch(release: Release, stage: number, standings: Standings, kinds: rea
   return verifyMoved(release, standings, untilMs) ?? awaitPostponed(release, standings, untilMs);
 }
 
-/** A proof that has become ready outside a watched turn has to stay so too. One that another release is restarting may come back. */
+/** Without this wait, a tree that has become ready outside a watched turn would be a proof before its `minReadySeconds`. */
 function awaitSteady(kind: Kind, { settings, snapshot }: Release, standings: Standings): Step | undefined {
   const isFresh = ({ instance }: Member): boolean =>
     settings.minReadySeconds > 0 && (instance.readySinceMs ?? 0) + settings.minReadySeconds * 1000 > snapshot.nowMs;
+  const wasProof = (each: Member): boolean =>
+    each.kind === kind && each.instance.change?.tree?.was === "Ready" && isAffected(each);
+  // Without this, a stage would be passed over while another release restarts its only proof.
   const isRestarting = ({ is, tree, members }: Standing): boolean =>
-    is === "failed" &&
-    members.some((each) => each.kind === kind && each.instance.change?.tree?.was === "Ready" && isAffected(each)) &&
-    (snapshot.taken.has(tree) || isSettling(tree, snapshot.nowMs));
+    is === "failed" && members.some(wasProof) && (snapshot.taken.has(tree) || isSettling(tree, snapshot.nowMs));
   const proofs = standings.filter((each) => proves(each, kind));
   if (proofs.some(({ tree }) => !tree.some(isFresh))) return undefined;
   const trees = proofs.length > 0 ? proofs : standings.filter(isRestarting);
@@ -118,14 +121,15 @@ function awaitSteady(kind: Kind, { settings, snapshot }: Release, standings: Sta
 
 /** A release becomes stable after those that it follows, and after its skipped instances have returned to what is stable now. */
 function awaitOthers({ activeKinds, snapshot }: Release): Step | undefined {
-  const earlier = snapshot.kinds.find(
-    ({ name, state }) =>
-      !state.awaitsProof && activeKinds.some((each) => needsProof(each) && each.state.follows?.includes(name)),
-  );
+  const isFollowed = ({ name }: Kind): boolean =>
+    activeKinds.some((each) => needsProof(each) && each.state.follows?.includes(name));
+  // Without `awaitsProof`, an inner release that nobody can prove would hold up the outer one for ever.
+  const earlier = snapshot.kinds.find((each) => isFollowed(each) && !each.state.awaitsProof);
   if (earlier !== undefined) return { do: "wait", for: "release", kind: earlier };
-  const isReturning = ({ kind, instance, tree }: Member): boolean =>
+  // Without this wait, a skipped instance would keep the revision, because that would be the stable one by then.
+  const isSkippedButAhead = ({ kind, instance, tree }: Member): boolean =>
     instance.isActive && instance.revision === kind.latest && isSkippedBy(activeKinds, tree);
-  const waits = activeKinds.some((kind) => isUnderWay(kind) && snapshot.forest.membersOf(kind).some(isReturning));
+  const waits = activeKinds.some((kind) => isUnderWay(kind) && snapshot.forest.membersOf(kind).some(isSkippedButAhead));
   return waits ? { do: "wait", for: "return" } : undefined;
 }
 
@@ -134,18 +138,20 @@ function demandProof(kind: Kind, release: Release, all: Standings): Step | undef
   if (!needsProof(kind)) return undefined;
   const steady = awaitSteady(kind, release, all);
   if (steady !== undefined || !lacksProof(kind, all) || isWaived(release)) return steady;
+  // Without this wait, the release would stop for lack of proof although a tree at a gate will try it.
   const coming = awaitGates(all.filter((each) => each.is === "behind").filter((each) => wouldTry(each, [kind])));
   if (coming !== undefined) return coming;
   const lost = findLost(kind, release, all);
   if (lost.length > 0) return { do: "stop", why: "lost", kind, keys: lost };
 
   const members = release.snapshot.forest.membersOf(kind).filter(({ leftOut }) => leftOut !== "deleted");
-  const [owed, { canary: tried }] = [owedBy(kind, all), kind.state];
-  if (owed.length === 0 && tried !== undefined && !keysOf(members).includes(tried.key))
-    return { do: "wait", for: "proof", kind, keys: [tried.key], areDeleted: true };
-  // A render that fails changes no child, so one tenant's bad spec does not hold up a revision that is harmless to the others.
-  const isHarmless = owed.every((each) => hasMoved(each) && each.instance.trouble?.reason === "RenderFailed");
-  if (owed.length === 0 || (isHarmless && members.some(({ instance }) => instance.isReady))) return undefined;
+  const [owed, { canary }] = [owedBy(kind, all), kind.state];
+  // Without this, deleting the only instance that a revision has broken would make that revision stable.
+  const isCanaryGone = canary !== undefined && !keysOf(members).includes(canary.key);
+  if (owed.length === 0 && isCanaryGone)
+    return { do: "wait", for: "proof", kind, keys: [canary.key], areDeleted: true };
+  const isHarmless = owed.every(hasFailedRender) && members.some(({ instance }) => instance.isReady);
+  if (owed.length === 0 || isHarmless) return undefined;
   return { do: "wait", for: "proof", kind, keys: keysOf(owed) };
 }
 
@@ -156,11 +162,13 @@ export function findLost(kind: Kind, { turn, snapshot }: Release, all: Standings
   const isLost = (key: string): boolean => {
     const [member] = snapshot.forest.membersOf(kind, [key]);
     if (member === undefined) return !kind.unaffected?.has(key);
-    return isAffected(member) && (member.leftOut !== undefined || (lost.includes(key) && !member.instance.action));
+    const staysLost = lost.includes(key) && !member.instance.action;
+    return isAffected(member) && (member.leftOut !== undefined || staysLost);
   };
   return [...new Set([...lost, ...(turn?.health === "down" ? [] : waveOf(kind, turn))])].filter(isLost).slice(-10);
 }
 
+/** Whether a kind needs a proof, and none of these trees gives one. */
 export function lacksProof(kind: Kind, standings: Standings): boolean {
   return needsProof(kind) && !hasProof(kind, standings);
 }
@@ -173,11 +181,12 @@ function proves(standing: Standing, kind: Kind): boolean {
   return standing.is === "updated" && standing.proves.includes(kind);
 }
 
-/** `resume` does without a proof by excusing instances. */
+/** Whether `resume` has done without a proof, which it stores by excusing instances. */
 function isWaived({ activeKinds }: Release): boolean {
   return activeKinds.some((kind) => isUnderWay(kind) && kind.state.excused?.length);
 }
 
+/** Whether a kind has left a stage behind, with its proof and its `waitSeconds`. */
 export function hasPassed({ state }: Kind, stage: number, { settings }: Release): boolean {
   return state.passed?.includes(stageIdOf(settings.stages[stage] ?? {})) === true;
 }
@@ -186,15 +195,15 @@ export function hasPassed({ state }: Kind, stage: number, { settings }: Release)
 function owedBy(kind: Kind, standings: Standings): readonly Member[] {
   return standings
     .flatMap(({ members }) => members)
-    .filter(
-      (each) => each.kind === kind && isAffected(each) && each.leftOut !== "deleted" && each.leftOut !== "skipped",
-    );
+    .filter((each) => each.kind === kind && isAffected(each))
+    .filter(({ leftOut }) => leftOut !== "deleted" && leftOut !== "skipped");
 }
 
 function wouldTry({ members }: Behind, kinds: readonly Kind[]): boolean {
   return members.some((each) => kinds.includes(each.kind) && each.leftOut === undefined && isAffected(each));
 }
 
+/** Whether a tree waits at a gate that opens by itself, so that the release may go on without it. */
 export function comesLater({ gates }: Behind): boolean {
   return gates.some(({ is }) => is === "window" || is === "action" || is === "verification");
 }

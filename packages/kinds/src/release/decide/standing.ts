@@ -23,11 +23,11 @@ import { isPassed, type Round, roundAfter, roundBefore } from "./verification-ro
 
 interface Placed {
   readonly tree: Tree;
-  /** Those whose kinds have a revision in the release. */
+  /** The members of the tree whose kinds are active in the release. */
   readonly members: readonly Member[];
   /** An index into the stages of the release. */
   readonly stage: number;
-  /** The verifications that the release owes it: before its turn if it is behind, and afterwards if it has the release. */
+  /** The verifications that the release owes the tree: before its turn if it is behind, and afterwards if it has the release. */
   readonly round?: Round | undefined;
 }
 
@@ -35,11 +35,11 @@ interface Placed {
 export interface Behind extends Placed {
   readonly is: "behind";
   readonly target: Target;
-  /** It is `broken` only if a revision of one of this release's kinds is to blame. */
+  /** How the tree is now. It is `broken` only if a revision of one of this release's kinds is to blame. */
   readonly health: Turn["health"];
   /** The kind of another release that is to blame. */
   readonly brokenBy: Kind | undefined;
-  /** Whether it is not ready, and may just be restarting. */
+  /** Whether the tree is not ready, and may just be restarting. */
   readonly isSettling: boolean;
   readonly gates: readonly Gate[];
 }
@@ -49,9 +49,9 @@ export interface Moving extends Placed {
   readonly is: "moving";
   /** The members that have been told to move. */
   readonly wave: readonly Member[];
-  /** Who has yet to report, to become ready, or to see the change. */
+  /** The members that have yet to report, to become ready, or to see the change. */
   readonly awaited: readonly Member[];
-  /** One of those that has stalled with the new code, so that waiting is of no use. */
+  /** An awaited member that has stalled with the new code, so that waiting is of no use. */
   readonly stalled?: Member | undefined;
   /** The members that move once nobody is awaited. */
   readonly lagging: readonly Member[];
@@ -65,7 +65,7 @@ export interface Failed extends Placed {
   /** The member that has moved, and the instance that is down. */
   readonly member: Member;
   readonly cause: Member;
-  /** Present if the cause is ready, and this verification of it has failed. */
+  /** The verification that has failed, if the cause is ready. */
   readonly verification?: MemberVerification | undefined;
 }
 
@@ -93,16 +93,16 @@ function moving(placed: Placed, release: Release): Moving | undefined {
   const { turn } = release;
   const wave = members.filter((each) => release.wave.has(each));
   if (turn === undefined || wave.length === 0) return undefined;
-  // A member that has appeared just before the turn may lack even a stable revision.
+  // Without the stable kinds, a member that has appeared just before the turn would leave its tree with half of a release.
   const kinds = release.activeKinds.filter((kind) => turn.target.includes(kind.name) || !isUnderWay(kind));
   const target = targetWith(kinds, tree, false);
   if (target.lagging.length === 0 && wave.some(isEdited)) return undefined;
-  // A turn outlasts its window, but ends at an action.
-  const ends = gatesOf(tree, target, release).some(
+  // A turn outlasts its window. Without an end at the other gates, it would disturb a restore or pass a new approval.
+  const endsEarly = gatesOf(tree, target, release).some(
     ({ is }) => is === "action" || (is === "approval" && !turn.isUrgent),
   );
-  const lagging = ends ? [] : target.lagging.filter((each) => !release.wave.has(each));
-  // In a tree that was down already, only those members have to work that did.
+  const lagging = endsEarly ? [] : target.lagging.filter((each) => !release.wave.has(each));
+  // Without watching the working members of a tree that is down, a release could break those in all such trees.
   const watched = turn.health === "down" ? wave.filter(wasWorking) : wave;
   const progress = { tree, health: turn.health, wave, watched, lagging: target.lagging };
   const waiting = awaitMoved(progress, release) ?? awaitTree(progress, release);
@@ -122,40 +122,40 @@ type Waiting = Pick<Moving, "awaited" | "stalled">;
 
 /** First, the members of the wave have to take their revisions and become ready. */
 function awaitMoved({ health, wave, watched, lagging }: Progress, { snapshot }: Release): Waiting | undefined {
-  const hasStalled = (each: Member): boolean =>
-    hasMoved(each) &&
-    each.instance.stall !== undefined &&
-    (each.tree.length === 1 || snapshot.hasSeen?.(each) !== false);
-  // In a broken tree, a member may be down for the sake of another kind, whose fix has yet to come or to work.
+  // Without this, a stall from before the last change in its tree would stop the release. A lone instance has no such change.
+  const isCurrent = (each: Member): boolean => each.tree.length === 1 || snapshot.hasSeen?.(each) !== false;
+  const hasStalled = (each: Member): boolean => hasMoved(each) && each.instance.stall !== undefined && isCurrent(each);
+  // Without the next two rules, a fix of several kinds would stop at a member that is down for the sake of another kind.
   const others = (member: Member, some: readonly Member[]): readonly Member[] =>
     health === "broken" ? some.filter(({ kind }) => kind !== member.kind) : [];
   const awaitsFix = (each: Member): boolean =>
     hasStalled(each) && others(each, lagging).some(({ kind, instance }) => isUnproven(instance.revision, kind));
   const mayRecover = (each: Member): boolean =>
     others(each, wave).some((other) => each.children.some(isDown) || (comesAfter(other, each) && !hasStalled(other)));
-  const isJudged = (each: Member): boolean =>
-    watched.includes(each) && !awaitsFix(each) && !lagging.some(({ ancestors }) => ancestors.includes(each));
+  // Without this, a parent that needs a lagging child's new code would keep that child from getting it.
+  const nestsLagging = (each: Member): boolean => lagging.some(({ ancestors }) => ancestors.includes(each));
+  const isJudged = (each: Member): boolean => watched.includes(each) && !awaitsFix(each) && !nestsLagging(each);
   const awaited = wave.filter((each) => !hasMoved(each) || (isDown(each) && isJudged(each)));
-  return awaited.length > 0
-    ? { awaited, stalled: awaited.find((each) => hasStalled(each) && !mayRecover(each)) }
-    : undefined;
+  if (awaited.length === 0) return undefined;
+  return { awaited, stalled: awaited.find((each) => hasStalled(each) && !mayRecover(each)) };
 }
 
 /** Then the rest of the tree has to see the change and be ready, but not while another kind's code has yet to follow. */
 function awaitTree({ tree, health, wave, watched, lagging }: Progress, release: Release): Waiting {
   const isOneKind = new Set([...wave, ...lagging].map(({ kind }) => kind)).size === 1;
-  if (lagging.length > 0 && !(health === "ready" && isOneKind)) return { awaited: [] };
-  const judges = [...new Set(watched.flatMap(mustBeReadyAfter))].filter(({ instance }) => instance.isActive);
-  const unseen =
-    judges.length > 1 && !release.turn?.isSettled
-      ? judges.filter((each) => release.snapshot.hasSeen?.(each) === false)
-      : [];
-  const down = judges.filter(isDown);
-  // A stall that may be older than the last move gets until the deadline.
-  const isFresh = health !== "broken" && isOneKind && unseen.length === 0;
+  // Without this, a fault that only the parent feels would reach all siblings of one kind before anybody noticed.
+  const isJudgedMidway = health === "ready" && isOneKind;
+  if (lagging.length > 0 && !isJudgedMidway) return { awaited: [] };
+  const concerned = [...new Set(watched.flatMap(mustBeReadyAfter))].filter(({ instance }) => instance.isActive);
+  // Without these exceptions, a lone instance would wait for unrelated lookups, and a verification's own writes would end its run.
+  const mustSee = concerned.length > 1 && !release.turn?.isSettled;
+  const unseen = mustSee ? concerned.filter((each) => release.snapshot.hasSeen?.(each) === false) : [];
+  const down = concerned.filter(isDown);
+  // Without this, a stall that can only come from the last move would stop the release no sooner than its deadline.
+  const stallIsNew = health !== "broken" && isOneKind && unseen.length === 0;
   return {
     awaited: [...down, ...unseen, ...findRecovering(tree, wave, release)],
-    stalled: isFresh ? down.find(({ instance }) => instance.stall !== undefined) : undefined,
+    stalled: stallIsNew ? down.find(({ instance }) => instance.stall !== undefined) : undefined,
   };
 }
 
@@ -179,8 +179,9 @@ function behind(placed: Placed, release: Release): Behind | undefined {
   const { tree, members, stage } = placed;
   const target = targetOf(tree, release);
   if (target.lagging.length === 0) return undefined;
-  // A tree that cannot take the rest now has failed if a member is down with what it has taken.
-  if (!target.isUrgent && members.some((each) => isDown(each) && isFailing(each))) return undefined;
+  // Without this, a tree that half of the release has broken would only be behind, and the release would go on to others.
+  const hasFailedHalfway = !target.isUrgent && members.some((each) => isDown(each) && isFailing(each));
+  if (hasFailedHalfway) return undefined;
   const blamed = findBlamed(tree)?.kind;
   const isOwn = blamed !== undefined && release.kinds.includes(blamed);
   // A member whose code is no longer served is watched like a ready one, if this turn replaces that code.
@@ -189,7 +190,7 @@ function behind(placed: Placed, release: Release): Behind | undefined {
   const health = isOwn ? "broken" : blamed !== undefined || tree.some(staysDown) ? "down" : "ready";
   const round = roundBefore(tree, target, release);
   const gates = gatesOf(tree, target, release);
-  // As with a window, neither haste nor a stalled tree waits for a run that has had no result.
+  // As with a window, neither `--now` nor a stalled tree waits for a run that has had no result.
   const mayWait = !release.settings.isApprovedNow && tree.every(({ instance }) => instance.stall === undefined);
   const verification = mayWait ? round?.verifications.find(({ postponed }) => postponed) : undefined;
   return {
@@ -214,10 +215,11 @@ function failed(placed: Placed, release: Release): Failed | undefined {
   const hurt = down ?? regression?.member;
   if (hurt === undefined) return undefined;
   const blaming = (blame: Failed["blame"], member: Member): Failed => {
-    const judge = mustBeReadyAfter(member).find(isDown);
-    const verification = judge === undefined ? (findRegression(member) ?? regression) : undefined;
-    // A tree has to recover before it is verified, unless it was down already.
-    const round = judge !== undefined && blame !== "own" ? undefined : placed.round;
+    const unready = mustBeReadyAfter(member).find(isDown);
+    const verification = unready === undefined ? (findRegression(member) ?? regression) : undefined;
+    // Without this, a verification would fail while the tree is down, and stop the release although the tree recovers.
+    const recoversFirst = unready !== undefined && blame !== "own";
+    const round = recoversFirst ? undefined : placed.round;
     return {
       is: "failed",
       ...placed,
@@ -225,21 +227,19 @@ function failed(placed: Placed, release: Release): Failed | undefined {
       blame,
       member,
       verification,
-      cause: judge ?? verification?.member ?? hurt,
+      cause: unready ?? verification?.member ?? hurt,
     };
   };
   if (isExcused(tree)) return blaming("excused", hurt);
   const blamed = findBlamed(tree);
-  if (blamed !== undefined && !release.kinds.includes(blamed.kind)) return blaming("own", hurt);
+  // Without this, the fault of another release would stop this one, which may carry a fix.
+  const isOthersFault = blamed !== undefined && !release.kinds.includes(blamed.kind);
+  if (isOthersFault) return blaming("own", hurt);
   const failing = members.find(isFailing);
   if (failing !== undefined) return blaming("revision", failing);
-  const edited = members.find(
-    (each) =>
-      hasMoved(each) &&
-      isEdited(each) &&
-      isAffected(each) &&
-      (regression !== undefined || mustBeReadyAfter(each).some(isDown)),
-  );
+  const edited = members
+    .filter((each) => hasMoved(each) && isEdited(each) && isAffected(each))
+    .find((each) => regression !== undefined || mustBeReadyAfter(each).some(isDown));
   return edited === undefined ? blaming("own", hurt) : blaming("edit", edited);
 }
 

@@ -3,21 +3,21 @@
 import type { Turn } from "../../definition/release-record.ts";
 import type { Kind } from "../stored/kind.ts";
 import type { ArrivalWait } from "./arrival.ts";
-import type { Halt } from "./halts.ts";
+import type { Halt, Pause } from "./halts.ts";
 import type { Behind, Failed, Moving, Standing } from "./standing.ts";
 import type { Member } from "./trees.ts";
 import type { MemberVerification } from "./verification-results.ts";
 import type { Round } from "./verification-rounds.ts";
 
-export type Step = Action & {
+export type Step = Decision & {
   /** The index of the stage that the release has reached, or `Infinity` after the last. It is absent if the step was decided sooner. */
   readonly stage?: number | undefined;
 };
 
-type Action =
+type Decision =
   /** Render these instances with the new code, and ask again. Unless it `mayReject`, the check only tells who would change. */
   | { readonly do: "check"; readonly kind: Kind; readonly keys: readonly string[]; readonly mayReject: boolean }
-  /** `begins` has the trees of a new turn. */
+  /** These members take the latest revisions. If that begins a turn, `begins` has its trees. */
   | {
       readonly do: "move";
       readonly members: readonly Member[];
@@ -36,7 +36,7 @@ type Action =
 type Wait =
   | ArrivalWait
   | Halt
-  | { readonly for: "pause"; readonly by: Kind }
+  | Pause
   /** The trees of the turn have to move and become ready, and then to stay so. */
   | { readonly for: "wave"; readonly trees: readonly Moving[] }
   | { readonly for: "minReady"; readonly sinceMs: number; readonly seconds: number }
@@ -73,5 +73,5 @@ export type Stop =
       readonly verification: MemberVerification;
       readonly trees: readonly Standing[];
     }
-  /** Those that were to prove the revision were deleted, paused or held. The stop ends with a proof. */
+  /** The instances that were to prove the revision were deleted, paused or held. The stop ends with a proof. */
   | { readonly why: "lost"; readonly keys: readonly string[] };

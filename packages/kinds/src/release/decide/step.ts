@@ -1,6 +1,7 @@
-/** The next step of a release. The first rule of {@link nextStep} that has something to say decides. */
+/** The next step of a release. In each chain of rules, the first that has something to say decides. */
 
 import { byCodeUnit } from "@slipway/objects";
+import type { Turn } from "../../definition/release-record.ts";
 import { isStopped, isUnderWay, needsProof } from "../stored/kind.ts";
 import { changeOf, isRecovering } from "./blame.ts";
 import { triedChangesIn } from "./changes.ts";
@@ -24,48 +25,69 @@ export function nextStep(release: Release, standings: readonly Standing[]): Step
   const { activeKinds, arrival, turn } = release;
   if (activeKinds.length === 0) return { do: "complete", later: [] };
   if (arrival !== undefined) return { do: "wait", ...arrival };
-
   const moving = standings.filter((each) => each.is === "moving");
-  const behind = standings.filter((each) => each.is === "behind");
-  const urgent = behind.filter(({ target }) => target.isUrgent);
-  const isUrgentTurn =
-    turn?.isUrgent === true &&
-    activeKinds.every((each) => !turn.target.includes(each.name) || mayBeUrgent(each, release));
-
-  // An urgent target passes a halt or a pause, but not the release's own stop. Another release's trouble lets a turn end first.
-  const [halt, pausedBy] = [findHalt(release), findPause(release)];
-  const halted: Step | undefined = halt && { do: "wait", ...halt };
-  const endsTurn = moving.length > 0 && halt !== undefined && !release.kinds.includes(halt.by);
-  if (halted && (activeKinds.some(isStopped) || !(isUrgentTurn || endsTurn || urgent.length > 0))) return halted;
-  const paused: Step | undefined = pausedBy && { do: "wait", for: "pause", by: pausedBy };
-
-  const waiting = check(release) ?? awaitWave(release, moving);
-  if (waiting !== undefined) return waiting;
-
-  // A turn that has begun goes on whatever earlier ones do, because its trees may not work with half of the release.
-  if (turn !== undefined && moving.length > 0) {
-    const last = activeKinds.filter(({ name }) => turn.moved.includes(name));
-    const seconds = Math.max(0, ...last.map(({ settings }) => settings.minReadySeconds ?? 0));
-    const held = isUrgentTurn ? undefined : ((endsTurn ? undefined : halted) ?? paused);
-    const next = held ?? awaitMinReady(release, [...release.wave], seconds) ?? continueTurn(release, turn, moving);
-    return awaitFirstLook(release, next) ?? next;
-  }
-
   const step =
+    turn !== undefined && moving.length > 0
+      ? withinTurn(release, turn, moving, standings)
+      : betweenTurns(release, standings);
+  return awaitFirstLook(release, step) ?? step;
+}
+
+/** A turn that has begun goes on whatever earlier ones do, because its trees may not work with half of the release. */
+function withinTurn(release: Release, turn: Turn, moving: readonly Moving[], standings: readonly Standing[]): Step {
+  const found = findHalt(release);
+  // Without this exception, the trouble of another release would leave a tree with half of this one.
+  const endsTurnFirst = found && !release.kinds.includes(found.by) && !release.activeKinds.some(isStopped);
+  const halt = endsTurnFirst ? undefined : found;
+  if (halt && !passesHalt(release, standings)) return halt;
+  const lastMoved = release.activeKinds.filter(({ name }) => turn.moved.includes(name));
+  const seconds = Math.max(0, ...lastMoved.map(({ settings }) => settings.minReadySeconds ?? 0));
+  return (
+    check(release) ??
+    awaitWave(release, moving) ??
+    (isUrgentTurn(release) ? undefined : (halt ?? findPause(release))) ??
+    awaitMinReady(release, [...release.wave], seconds) ??
+    continueTurn(release, turn, moving)
+  );
+}
+
+/** The trees that have moved are judged first. Only then do others begin a turn: the urgent ones, and then stage by stage. */
+function betweenTurns(release: Release, standings: readonly Standing[]): Step {
+  const halt = findHalt(release);
+  if (halt && !passesHalt(release, standings)) return halt;
+  const urgent = urgentAmong(standings);
+  const lastTurn = [...release.wave].flatMap(({ tree }) => tree);
+  // Without this exception, the verifications of a halted release would delay a fix.
+  const verifies = halt === undefined || isUrgentTurn(release);
+  // Without this exception, a pause would keep a release from completing although nobody is left to move.
+  const mayPause = standings.some(({ is }) => is === "behind");
+  return (
+    check(release) ??
     stopAtFailure(release, standings) ??
     awaitOutage(release, standings, urgent) ??
-    awaitMinReady(
-      release,
-      [...release.wave].flatMap(({ tree }) => tree),
-      release.settings.minReadySeconds,
-    ) ??
-    (halted && !isUrgentTurn ? undefined : verifyMoved(release, standings)) ??
+    awaitMinReady(release, lastTurn, release.settings.minReadySeconds) ??
+    (verifies ? verifyMoved(release, standings) : undefined) ??
     beginUrgentTurn(release, standings, urgent) ??
-    halted ??
-    (behind.length > 0 ? paused : undefined) ??
+    halt ??
+    (mayPause ? findPause(release) : undefined) ??
     checkUnknown(release) ??
-    takeStages(release, standings);
-  return awaitFirstLook(release, step) ?? step;
+    takeStages(release, standings)
+  );
+}
+
+/** An urgent target passes a halt, or a broken tree could not get its fix. Nothing passes the release's own stop. */
+function passesHalt(release: Release, standings: readonly Standing[]): boolean {
+  return !release.activeKinds.some(isStopped) && (isUrgentTurn(release) || urgentAmong(standings).length > 0);
+}
+
+function isUrgentTurn(release: Release): boolean {
+  const { turn, activeKinds } = release;
+  if (!turn?.isUrgent) return false;
+  return activeKinds.every((each) => !turn.target.includes(each.name) || mayBeUrgent(each, release));
+}
+
+function urgentAmong(standings: readonly Standing[]): readonly Behind[] {
+  return standings.filter((each) => each.is === "behind").filter(({ target }) => target.isUrgent);
 }
 
 /** Every instance that would move is rendered with the new code before any of them does. */
@@ -100,7 +122,7 @@ function awaitWave({ turn, settings, snapshot }: Release, moving: readonly Movin
       kind: memberNamedByStop(stalled).kind,
       trees: [stalled, ...trees.filter((each) => each !== stalled)],
     };
-  // A tree that has all of the release may wait for an ancestor that it shares with one that has not.
+  // Without this exception, a tree would wait for a shared ancestor that is down until another tree of the turn goes on.
   const waitsOutside = ({ tree, awaited, lagging }: Moving): boolean =>
     lagging.length === 0 && awaited.every((each) => each.tree !== tree);
   if (trees[0] === undefined || (trees.length < moving.length && trees.every(waitsOutside))) return undefined;
@@ -108,7 +130,7 @@ function awaitWave({ turn, settings, snapshot }: Release, moving: readonly Movin
   const awaited = trees.flatMap((each) => each.awaited);
   const silent =
     turn?.health === "down" ? trees.flatMap(({ wave }) => wave.filter((each) => !hasMoved(each) && isDown(each))) : [];
-  // Whoever has stalled with the new code in place has reported, and needs no margin.
+  // Without this, a release would stop two minutes late although the instance has already reported its stall.
   const hasReported = awaited.some((each) => each.instance.stall !== undefined && !lags(each));
   const allowed = settings.deadlineSeconds + settings.minReadySeconds + (hasReported ? 0 : marginSeconds);
   const seconds = silent.length > 0 ? marginSeconds : allowed;
@@ -123,11 +145,13 @@ export function memberNamedByStop({ wave, stalled, awaited }: Moving): Member {
   return wave.find((each) => each === (stalled ?? awaited[0])) ?? (wave[0] as Member); // no moving tree has an empty wave
 }
 
+/** Without this wait, a revision whose pods fail shortly after they were ready would reach the next wave. */
 function awaitMinReady(
   { activeKinds, turn, snapshot, wave }: Release,
   members: readonly Member[],
   seconds: number,
 ): Step | undefined {
+  // Without this exception, trees that were down already would each delay the revision that they may lack.
   const isWatched =
     turn?.health !== "down" || [...wave].some(({ instance }) => instance.change?.tree?.state === "Changed");
   if (seconds === 0 || members.length === 0 || !isWatched) return undefined;
@@ -153,47 +177,44 @@ function awaitOutage(release: Release, standings: readonly Standing[], urgent: r
     .sort((a, b) => sinceOf(a) - sinceOf(b) || byCodeUnit(a.member.instance.key, b.member.instance.key));
   if (failed.length === 0) return undefined;
 
-  // No tree is tolerated that an abandoned revision has broken, so a fix that does not work reaches nobody else.
   const blamed = failed.filter(({ blame }) => blame === "revision");
   const tolerated = Math.floor(standings.filter(({ members }) => members.some(hasMoved)).length / movedPerDown);
+  // No tree is tolerated that an abandoned revision has broken, or a fix that does not work would reach others.
   const tooMany = blamed.filter(
     ({ member }, index) => index >= tolerated || isRecovering(changeOf(member), member.kind),
   );
   // An edit clears the revision only once another tree of the stage has proved it. Until then, the next try could take two down.
-  const doubted = failed.filter(({ blame, member: { kind }, stage }) => {
-    return (
-      blame === "edit" &&
-      lacksProof(
-        kind,
-        standings.filter((each) => each.stage === stage || hasPassed(kind, stage, release)),
-      )
-    );
-  });
+  const isUnproved = ({ member: { kind }, stage }: Failed): boolean =>
+    lacksProof(kind, hasPassed(kind, stage, release) ? standings : standings.filter((each) => each.stage === stage));
+  const doubted = failed.filter((each) => each.blame === "edit" && isUnproved(each));
   const first = tooMany[0] ?? doubted[0];
   if (first === undefined) return undefined;
 
   const trees = tooMany.length === 0 ? doubted : blamed.length > tolerated ? blamed : tooMany;
+  // Without `informedMs`, a new leader would stop the release for a tree that has recovered unseen.
   const untilMs = Math.max(sinceOf(first) + release.settings.deadlineSeconds * 1000, informedMs);
   if (untilMs > nowMs) return { do: "wait", for: "outage", trees, untilMs };
   return { do: "stop", why: "outage", kind: first.member.kind, trees };
 }
 
-/** Urgent targets go first. But a tree that may only be restarting is no reason to pass an approval or a window, or to join another release. */
+/** Urgent targets go before all stages, and wait at no gate. */
 function beginUrgentTurn(
   release: Release,
   standings: readonly Standing[],
   urgent: readonly Behind[],
 ): Step | undefined {
   if (urgent.length === 0) return undefined;
-  const mayRecover = ({ isSettling, target, gates, brokenBy }: Behind): boolean =>
-    isSettling &&
-    target.lagging.some(({ kind }) =>
-      brokenBy ? !kind.isSaved : needsProof(kind) && gates.some(({ is }) => is === "approval" || is === "window"),
-    );
-  const due = urgent.filter((each) => !mayRecover(each));
-  return due.length > 0
-    ? beginTurn(release, due, standings, triedChangesIn(release, standings))
-    : { do: "wait", for: "settling", trees: urgent, as: "fix" };
+  const due = urgent.filter((each) => !mayRecoverAlone(each));
+  if (due.length === 0) return { do: "wait", for: "settling", trees: urgent, as: "fix" };
+  return beginTurn(release, due, standings, triedChangesIn(release, standings));
+}
+
+/** Without this wait, a mere restart would take a tree past an approval or a window, or into another release. */
+function mayRecoverAlone({ isSettling, target, gates, brokenBy }: Behind): boolean {
+  if (!isSettling) return false;
+  if (brokenBy) return target.lagging.some(({ kind }) => !kind.isSaved);
+  const isGated = gates.some(({ is }) => is === "approval" || is === "window");
+  return isGated && target.lagging.some(({ kind }) => needsProof(kind));
 }
 
 /** Without this wait, a new leader would go on by old statuses, although trees have gone down while there was no leader. */

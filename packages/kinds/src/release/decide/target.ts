@@ -13,9 +13,9 @@ import type { MemberVerification } from "./verification-results.ts";
 export interface Target {
   /** The kinds whose latest revisions the tree takes in one turn. */
   readonly kinds: readonly Kind[];
-  /** The members that lack them. */
+  /** The members that lack those revisions. */
   readonly lagging: readonly Member[];
-  /** Whether it is a fix, a return to the stable revision or a save. Those pass stages, gates and other kinds' stops. */
+  /** Whether the target is a fix, a return to the stable revision or a save. Those pass stages, gates and other kinds' stops. */
   readonly isUrgent: boolean;
 }
 
@@ -24,7 +24,7 @@ export function targetOf(tree: Tree, release: Release): Target {
   const { activeKinds } = release;
   const whole = targetWith(activeKinds, tree, false);
   if (whole.lagging.length === 0 || findAction(tree) !== undefined) return whole;
-  const returns = activeKinds.some(({ state }) => state.isReturn) && isReturning(whole.lagging);
+  const returns = activeKinds.some(({ state }) => state.isReturn) && mayReturnAtOnce(whole.lagging);
   const urgent = needsFix(tree, release)
     ? activeKinds
     : activeKinds.filter((kind) => kind.isSaved || (returns && !isUnderWay(kind)));
@@ -42,7 +42,7 @@ export function targetWith(kinds: readonly Kind[], tree: Tree, isUrgent: boolean
 }
 
 /** A tree leaves an abandoned release as a whole, so a return is urgent only if no new revision has to go with it. */
-function isReturning(lagging: readonly Member[]): boolean {
+function mayReturnAtOnce(lagging: readonly Member[]): boolean {
   const returning = lagging.filter(({ kind, instance }) => kind.state.isReturn && isUnproven(instance.revision, kind));
   const cameWith = ({ kind, instance }: Member): boolean =>
     isUnproven(instance.revision, kind) ||
@@ -60,8 +60,8 @@ function needsFix(tree: Tree, { snapshot, kinds }: Release): boolean {
 
 /** An urgent target waits for an undo, and for a pause of this very release. It passes a pause that the release has inherited. */
 export function mayBeUrgent(kind: Kind, release: Release): boolean {
-  const isHeld = release.activeKinds.some(({ state, latest }) => state.paused === latest);
-  return (kind.isSaved || !isHeld) && findUndone(kind, release).length === 0;
+  const isPausedNow = release.activeKinds.some(({ state, latest }) => state.paused === latest);
+  return (kind.isSaved || !isPausedNow) && findUndone(kind, release).length === 0;
 }
 
 /** What one tree waits for. */
@@ -108,21 +108,27 @@ function findAction(tree: Tree): RunningAction | undefined {
   return undefined;
 }
 
-/** A tree takes one release at a time: first the stable revisions that it has missed, and those that this release follows. */
+/** The kind of another release that the tree has to take first, because a tree takes one release at a time. */
 function findEarlier(tree: Tree, lagging: readonly Member[], { snapshot, kinds }: Release): Kind | undefined {
   const moving = snapshot.taken.get(tree);
   if (moving !== undefined && !kinds.includes(moving)) return moving;
-  const comesFirst = ({ kind, ancestors, instance }: Member): boolean => {
-    const outer = lagging.filter((each) => ancestors.includes(each));
-    if (outer.some((each) => each.kind.state.follows?.includes(kind.name))) return true;
-    if (outer.length > 0)
-      return instance.revision !== kind.stable && !(isUnderWay(kind) && isUnproven(instance.revision, kind));
-    const stands = isStopped(kind) || isPaused(kind) || kind.state.undone !== undefined;
-    return (
-      !isUnderWay(kind) &&
-      !stands &&
-      lagging.every((each) => isUnderWay(each.kind) && each.instance.revision === each.kind.stable)
-    );
+  const comesFirst = (member: Member): boolean => {
+    const outer = lagging.filter((each) => member.ancestors.includes(each));
+    return outer.length > 0 ? innerGoesFirst(member, outer) : missedGoesFirst(member, lagging);
   };
   return tree.find((each) => !kinds.includes(each.kind) && lags(each) && comesFirst(each))?.kind;
+}
+
+/** Without this rule, new outer code would meet inner code that is older than what it was published for. */
+function innerGoesFirst({ kind, instance: { revision } }: Member, outer: readonly Member[]): boolean {
+  if (outer.some((each) => each.kind.state.follows?.includes(kind.name))) return true;
+  const isAheadOfStable = isUnderWay(kind) && isUnproven(revision, kind);
+  return revision !== kind.stable && !isAheadOfStable;
+}
+
+/** Without this rule, new code would meet a parent or a sibling that has yet to catch up with its stable revision. */
+function missedGoesFirst({ kind }: Member, lagging: readonly Member[]): boolean {
+  const isHalted = isStopped(kind) || isPaused(kind) || kind.state.undone !== undefined;
+  if (isUnderWay(kind) || isHalted) return false;
+  return lagging.every((each) => isUnderWay(each.kind) && each.instance.revision === each.kind.stable);
 }

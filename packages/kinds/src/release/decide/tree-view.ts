@@ -8,7 +8,7 @@ import { revisionInTree } from "./newcomers.ts";
 import type { Scheduled } from "./schedule.ts";
 import { isDown, type Member, type Tree } from "./trees.ts";
 
-/** For one kind, as of the last step of its release. */
+/** The answers for the instances of one kind, as of the last step of its release. */
 export interface TreeView {
   /** What an instance stores about its tree when it changes its revision. `undefined` if it cannot be in a tree of several. */
   noteOf(key: string): TreeNote | undefined;

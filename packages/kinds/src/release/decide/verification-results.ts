@@ -7,7 +7,7 @@ import type { Member, Tree } from "./trees.ts";
 /** One verification of one instance. */
 export interface MemberVerification extends Verification {
   readonly member: Member;
-  /** The same in all instances of the kind. */
+  /** `DEFINITION NAME`, which is the same in all instances of the kind. */
   readonly id: string;
 }
 
@@ -16,7 +16,7 @@ export function verificationNamed(member: Member, name: string): MemberVerificat
   return { ...stored, name, member, id: `${member.kind.name} ${name}` };
 }
 
-/** Those that the member's revision has. An instance that is paused or being deleted runs none. */
+/** The names of the verifications that the member's revision has. An instance that is paused or being deleted runs none. */
 export function verificationNamesOf({ instance: { isActive, verifications = [] } }: Member): readonly string[] {
   return verifications.flatMap(({ name, form }) => (isActive && form !== undefined ? name : []));
 }
@@ -28,6 +28,7 @@ export function verificationsIn(tree: Tree): readonly MemberVerification[] {
   return tree.flatMap((member) => verificationNamesOf(member).map((name) => verificationNamed(member, name)));
 }
 
+/** What a result is about: the revisions that the tree runs, and the spec of its root. */
 export function subjectOf(tree: Tree): Subject {
   const revisions = [...new Set(tree.flatMap(({ instance }) => instance.revision || []))].sort(byCodeUnit).join();
   return { revisions, spec: tree[0].instance.specId ?? "" };
@@ -42,18 +43,18 @@ export function isPass(result: Result | undefined): boolean {
   return result !== undefined && result.failure === undefined;
 }
 
-/** Whether it has failed after some move, and is not known to have failed before that. */
+/** Whether a verification has failed after some move, and is not known to have failed before that. */
 export function hasRegressed({ before, after }: Verification): boolean {
   return after?.failure !== undefined && before?.failure === undefined;
 }
 
-/** Those that have regressed with the revisions that the tree runs now. */
+/** The verifications that have regressed with the revisions that the tree runs now. */
 export function regressionsOf(tree: Tree): readonly MemberVerification[] {
   const all = verificationsIn(tree);
   return all.length === 0 ? none : all.filter((each) => hasRegressed(each) && resultAfterMove(each) !== undefined);
 }
 
-/** Whether it has run just before the member took its present revision. */
+/** Whether a verification has run just before the member took its present revision. */
 export function ranBefore({ before }: MemberVerification, { instance }: Member): boolean {
   return before?.target?.includes(instance.revision) === true;
 }

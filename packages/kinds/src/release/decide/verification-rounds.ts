@@ -18,14 +18,15 @@ import {
   verificationsIn,
 } from "./verification-results.ts";
 
-/** The runs of one tree on one occasion. An instance that is not ready runs none. */
+/** The verifications that one tree runs together, before its move or afterwards. An instance that is not ready runs none. */
 export interface Round extends Omit<VerificationRequest, "names"> {
   readonly tree: Tree;
   readonly verifications: readonly MemberVerification[];
-  /** Present if the release changes nothing in the tree but these verifications. One tree is then enough. */
+  /** The ids of the changed verifications, if the release changes nothing else in the tree. One tree is then enough. */
   readonly onlyFor?: readonly string[] | undefined;
 }
 
+/** The round that a tree runs just before its turn. An urgent target has none. */
 export function roundBefore(tree: Tree, { lagging, isUrgent }: Target, release: Release): Round | undefined {
   const all = isUrgent ? [] : verificationsWith(tree, lagging);
   if (all.length === 0) return undefined;
@@ -82,16 +83,16 @@ function mayChangeTree(member: Member): boolean {
   return isAffected(member) || (ancestors.length > 0 && kind.effects?.get(instance.key)?.changesStatus === true);
 }
 
-/** @param members those of the tree whose kinds have a revision in the release */
+/** The round that a tree owes after its move. `members` are those whose kinds are active in the release. */
 export function roundAfter(tree: Tree, members: readonly Member[], release: Release): Round | undefined {
   const all = verificationsIn(tree);
   if (all.length === 0) return undefined;
   const mayFix = release.turn?.isUrgent === true && all.some(hasRegressed);
-  const isTried = (member: Member): boolean =>
-    (mayFix && release.wave.has(member)) ||
-    (isUnderWay(member.kind)
-      ? isAffected(member) || all.some((each) => ranBefore(each, member))
-      : releaseAnswersFor(member));
+  const isTried = (member: Member): boolean => {
+    if (mayFix && release.wave.has(member)) return true;
+    if (!isUnderWay(member.kind)) return releaseAnswersFor(member);
+    return isAffected(member) || all.some((each) => ranBefore(each, member));
+  };
   const tried = members.filter((each) => hasMoved(each) && !each.kind.isSaved && isTried(each));
   const verifications = runnable(all, release);
   if (tried.length === 0 || verifications.length === 0) return undefined;
@@ -130,6 +131,7 @@ function stateOf(verification: MemberVerification, round: Round): Parameters<typ
   return round.tree.some(({ instance }) => instance.action) ? "postponed" : "open";
 }
 
+/** Whether all verifications of a round have passed, or there is no round. */
 export function isPassed(round: Round | undefined): boolean {
   return round === undefined || verificationsThatAre("passed", round).length === round.verifications.length;
 }

@@ -23,7 +23,7 @@ const freshMs = 10_000;
 /**
  * Begins a turn once its trees have run their verifications. It waits at the gates of others if all that are due have to let those go first.
  *
- * @param due is not empty
+ * @param due the trees that may move, at least one
  * @param peers the standings in their stage
  */
 export function verifyAndBegin(release: Release, due: readonly Behind[], peers: Standings, all: Standings): Step {
@@ -65,7 +65,7 @@ function chooseByResults(
   }
   const others = due.filter((each) => failedIn(each).length === 0);
   if (others.some(({ health }) => health !== "down")) return others;
-  // A tree at a gate may yet show that the verification works.
+  // Without this wait, a good release would stop although a tree at a gate can show that the verification works.
   const unheard = peers.flatMap((each) =>
     each.is === "behind" && each.gates.length > 0 && failedIn(each).length === 0
       ? (each.round?.verifications ?? [])
@@ -126,6 +126,7 @@ export function verifyMoved(release: Release, standings: Standings, sinceMs = 0)
   const { settings, snapshot, kinds } = release;
   const open = roundsAfter(standings, sinceMs).filter(isOpen);
   if (open.length === 0) return undefined;
+  // Without this, a verification would run while another release restarts the tree, and fail for that.
   const isFree = ({ tree }: Round): boolean =>
     !snapshot.taken.has(tree) || kinds.some((each) => each === snapshot.taken.get(tree));
   const rounds = open.filter((each) => isFree(each) && isSteady(each, release)).slice(0, settings.maxWave);

@@ -16,27 +16,30 @@ import { verificationsIn } from "./verification-results.ts";
 
 const healths = ["broken", "ready", "down"] as const;
 
-/**
- * Broken trees go first, and those that are down for a reason of their own go last. So that a small turn proves much, trees whose
- * changed workloads run pods come before the others, then those in which more kinds change, nested instances before lone ones, and
- * verified trees before those with only their readiness. The root's key decides the rest.
- */
+/** Sorts trees into the order of their turns: by {@link rankOf}, and then by the keys of their roots. */
 export function inTurnOrder(due: readonly Behind[]): readonly Behind[] {
-  const weightOf = ({ tree, target }: Behind): number =>
-    2 * kindsAmong(target.lagging.filter(isAffected)).length + Number(tree.length + tree[0].ancestors.length > 1);
+  const byRank = (a: readonly number[], b: readonly number[]): number =>
+    a.reduce((found, each, index) => found || each - (b[index] ?? 0), 0);
   return due
-    .map((each) => ({
-      each,
-      health: healths.indexOf(each.health),
-      isIdle: Number(idleChangesIn(each).length > 0),
-      weight: 2 * weightOf(each) + Number(each.round !== undefined || verificationsIn(each.tree).length > 0),
-      key: each.tree[0].instance.key,
-    }))
-    .sort((a, b) => a.health - b.health || a.isIdle - b.isIdle || b.weight - a.weight || byCodeUnit(a.key, b.key))
+    .map((each) => ({ each, rank: rankOf(each), key: each.tree[0].instance.key }))
+    .sort((a, b) => byRank(a.rank, b.rank) || byCodeUnit(a.key, b.key))
     .map(({ each }) => each);
 }
 
-/** A cluster-scoped parent follows the trees that it nests. */
+/**
+ * Broken trees go first, and those that are down for a reason of their own go last. Among equals, the tree that can show most goes first,
+ * or a small turn would pass without trying the fault, and a larger one would meet it.
+ */
+function rankOf(standing: Behind): readonly number[] {
+  const { tree, target, health, round } = standing;
+  const runsChangedPods = idleChangesIn(standing).length === 0;
+  const changedKinds = kindsAmong(target.lagging.filter(isAffected)).length;
+  const isNested = tree.length + tree[0].ancestors.length > 1;
+  const isVerified = round !== undefined || verificationsIn(tree).length > 0;
+  return [healths.indexOf(health), ...[runsChangedPods, changedKinds, isNested, isVerified].map((merit) => -merit)];
+}
+
+/** Leaves out the trees that nest another of these, so that a cluster-scoped parent follows what it nests. */
 export function innermost(due: readonly Behind[]): readonly Behind[] {
   const parents = new Set(due.flatMap(({ tree }) => tree[0].ancestors.map((each) => each.tree)));
   return due.filter(({ tree }) => !parents.has(tree));
@@ -46,7 +49,7 @@ export function innermost(due: readonly Behind[]): readonly Behind[] {
  * A turn has twice as many trees as have passed the last one, and no kind is tried in more trees than have proved it, plus one.
  * A change that no tree has tried is in one of its trees at most, unless none can try it.
  *
- * @param due is not empty
+ * @param due the trees that may move, at least one
  * @param peers the standings in their stage, or all standings if their targets are urgent
  */
 export function beginTurn(
@@ -59,10 +62,12 @@ export function beginTurn(
   const { health, target } = ordered[0] as Behind; // some tree is innermost
   const namesOf = (kinds: readonly Kind[]): readonly string[] => kinds.map(({ name }) => name);
 
+  // Without this, trees that are down would get the revision that they may lack only one by one.
+  const staysAmongDown = health === "down" && release.turn?.health === "down";
   const passedLastTurn = ({ is, members }: Standing): boolean =>
-    members.some((each) => release.wave.has(each)) &&
-    (is === "updated" || (health === "down" && release.turn?.health === "down"));
+    members.some((each) => release.wave.has(each)) && (is === "updated" || staysAmongDown);
   const size = nextWaveSize(peers.filter(passedLastTurn).length, release.settings.maxWave);
+  // Without this limit, turns that have grown on one kind's proofs would take another kind to several trees untried.
   const room = new Map(
     release.activeKinds.map((kind) => [
       kind,
@@ -102,7 +107,7 @@ export function continueTurn(release: Release, turn: Turn, moving: readonly Movi
   );
 }
 
-/** @param lagging for each tree of the turn, the members that have yet to move */
+/** The next wave of a turn. `lagging` has, for each of its trees, the members that have yet to move. */
 function move(
   { activeKinds, snapshot }: Release,
   turn: Turn,
@@ -132,23 +137,21 @@ function widen(next: readonly Member[], { health }: Turn): readonly Member[] {
   const [first] = next;
   if (first === undefined || next.length === 1) return next;
   const atRisk = next.filter((each) => isAtRisk(each, health));
-  const passed = first.tree.filter(
-    (each) =>
-      each.kind === first.kind &&
-      hasMoved(each) &&
-      (atRisk.length === 0 || (each.instance.isReady && isAffected(each))),
-  );
+  const moved = first.tree.filter((each) => each.kind === first.kind && hasMoved(each));
+  // Without this exception, members that are down or stay unchanged would move one by one.
+  const passed = atRisk.length === 0 ? moved : moved.filter((each) => each.instance.isReady && isAffected(each));
   // The member that has broken the tree shows best whether the fix works.
-  const rankOf = (each: Member): number =>
+  const placeOf = (each: Member): number =>
     !atRisk.includes(each) ? 2 : Number(each.instance.revision === each.kind.stable);
   return next
-    .toSorted((a, b) => rankOf(a) - rankOf(b) || byCodeUnit(a.instance.key, b.instance.key))
+    .toSorted((a, b) => placeOf(a) - placeOf(b) || byCodeUnit(a.instance.key, b.instance.key))
     .slice(0, passed.length + 1);
 }
 
 /** Whether the revision changes a member that works, or has to work again. */
 function isAtRisk(member: Member, health: Turn["health"]): boolean {
-  return (health !== "down" || member.instance.isReady || member.instance.hasLostRight === true) && isAffected(member);
+  const works = member.instance.isReady || member.instance.hasLostRight === true;
+  return (health !== "down" || works) && isAffected(member);
 }
 
 function kindsAmong(members: readonly Member[]): readonly Kind[] {

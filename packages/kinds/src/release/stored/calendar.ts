@@ -6,7 +6,7 @@ import { type WindowState, windowAnnotation, windowAt } from "./maintenance-wind
 
 export type FindNamespace = (name: string) => Pick<KubernetesObject["metadata"], "labels" | "annotations"> | undefined;
 
-/** The namespace `""` stands for cluster-scoped instances, which come last and have no window. */
+/** Tells the stage and the window of a namespace. `""` stands for cluster-scoped instances, which come last and have no window. */
 export interface Calendar {
   /** An index into {@link stagesOf}. */
   stageOf(namespace: string): number;

@@ -22,7 +22,7 @@ export function leadOf(kinds: readonly Kind[]): Kind {
   return kinds.toSorted((a, b) => rank(a) - rank(b) || isMoving(b) - isMoving(a))[0] as Kind;
 }
 
-/** @param kinds those of the release */
+/** What a release of these `kinds` is doing, and what a person should do next. */
 export function adviseOn(
   lead: Kind,
   kinds: readonly Kind[],

@@ -17,7 +17,7 @@ const byUrgency: readonly KindPhase[] = [
   "Complete",
 ];
 
-/** The lowest needs a person most. */
+/** The rank of a kind's phase. The lowest needs a person most. */
 export function urgencyOf(definition: KindDefinition): number {
   return byUrgency.indexOf(kindPhaseOf(definition));
 }
@@ -42,7 +42,7 @@ export function chooseRelease(named: KindDefinition, linked: readonly KindDefini
 
 /**
  * A withdrawn revision still names the kinds that have gone on without it, and those are left out. A stable revision that was
- * published again is no member of the release that it came with, so it is shown alone until it has returned.
+ * published again is no part of the release that it came with, so it is shown alone until it has returned.
  */
 function kindsReleasedWith(definition: KindDefinition, linked: readonly KindDefinition[]): readonly KindDefinition[] {
   const kinds = releaseOf(definition, linked).filter(

@@ -5,7 +5,7 @@ import { parseKey } from "../../definition/names.ts";
 import type { RolloutInstance } from "../stored/instance.ts";
 
 export interface FailureGroup {
-  /** Of the Ready condition. */
+  /** The reason of the Ready condition. */
   readonly reason: string;
   /** Whether these instances have stopped making progress. The others are still waiting. */
   readonly isStalled: boolean;
@@ -21,7 +21,7 @@ export interface FailureGroup {
 
 type Subject = Pick<RolloutInstance, "key" | "trouble"> & { readonly revision?: string | undefined };
 
-/** Stalled groups come first, and then the larger ones. */
+/** Groups the instances that are not ready. Stalled groups come first, and then the larger ones. */
 export function groupFailures(kind: string, instances: readonly Subject[]): readonly FailureGroup[] {
   const groups = new Map<string, FailureGroup & { readonly instances: string[] }>();
   for (const { key, trouble, revision } of instances.toSorted((a, b) => byCodeUnit(a.key, b.key))) {

@@ -18,7 +18,7 @@ import { describeAction, describeWindow, listKeys, resumeCommand, stageTitleOf, 
 /** Tells whether the release of another kind goes on without a person or a window. */
 export type IsBusy = (kind: Kind) => boolean;
 
-/** Returns `undefined` if the step is at no gate. All kinds of a release show its gate, so that any of them tells what it waits for. */
+/** The gate at which a step waits, if any. All kinds of a release show its gate, so that any of them tells what it waits for. */
 export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): RolloutGate | undefined {
   const { step, release } = scheduled;
   if (step.do === "complete") {
@@ -158,7 +158,7 @@ function gateOfTrees(
   }
 }
 
-/** The last sentence of a gate's message has the command that opens it, if one does. */
+/** Parts a gate's message for display. Its last sentence has the command that opens the gate, if one does. */
 export function splitAdvice(message: string): { readonly fact: string; readonly advice?: Advice } {
   const [, fact, text = "", command] = /^(.*)\. ([^.]*): (slipway kinds [^\n]*)$/s.exec(message) ?? [];
   return fact === undefined ? { fact: message } : { fact, advice: { text, command } };
@@ -169,6 +169,7 @@ function gateBehind(kind: Kind, place: string, isBusy: IsBusy): RolloutGate {
   return { reason: "Kind", message, kind: kind.name, isBrief: isBusy(kind) };
 }
 
+/** The approvals that these trees wait for. */
 export function approvalsOf(standings: readonly Standing[]): readonly AwaitedApproval[] {
   return standings.flatMap((each) =>
     each.is === "behind" && each.gates[0]?.is === "approval" ? each.gates[0].approvals : [],
@@ -187,7 +188,7 @@ function adviseApproveNow(kind: Kind, { standings }: Scheduled): string {
   return `To go on at once${note}: ${remedy("ApproveNow", approveTargetOf(kind, standings))}`;
 }
 
-/** 0 for a window that cannot be read, so that it is named first. */
+/** When a tree's window opens. It is 0 for a window that cannot be read, so that this is named first. */
 function opensAtMs({ tree: [{ kind, instance }] }: Behind): number {
   const window = kind.calendar.windowOf(instance.namespace);
   return window.state === "closed" ? window.opensMs : 0;

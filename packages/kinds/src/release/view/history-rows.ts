@@ -7,14 +7,14 @@ import type { KindDefinition } from "../../definition/kind-definition.ts";
 /** What has happened to one kind, or to several at once. */
 export type HistoryRow = Origin &
   Pick<HistoryEntry, "event"> & {
-    /** One for each message, with the revisions that it is about. */
+    /** The row's messages, each with the revisions that it is about. */
     readonly parts: readonly Pick<HistoryEntry, "revisions" | "message">[];
   };
 
 /** The kinds of one release record the same event within this time, in milliseconds. */
 const togetherMs = 5_000;
 
-/** The oldest first. */
+/** The entries of these kinds as rows, the oldest first. */
 export function historyRowsOf(definitions: readonly KindDefinition[]): readonly HistoryRow[] {
   const groups: Placed[][] = [];
   for (const placed of definitions.flatMap(place).sort((a, b) => byCodeUnit(a.order, b.order))) {
@@ -28,7 +28,7 @@ export function historyRowsOf(definitions: readonly KindDefinition[]): readonly 
 interface Placed {
   readonly definition: KindDefinition;
   readonly entry: HistoryEntry;
-  /** Its time, as far as that fits its place among the entries of its kind. People's clocks may be wrong. */
+  /** The entry's time, as far as that fits its place among the entries of its kind. People's clocks may be wrong. */
   readonly order: string;
 }
 
@@ -56,7 +56,7 @@ function rowOf(entries: readonly HistoryEntry[]): HistoryRow {
   return { ...first, parts };
 }
 
-/** Such as `3f9c0a17 (dirty)`. It is empty without a commit. */
+/** A commit as `3f9c0a17 (dirty)`, or an empty text if there is none. */
 export function describeCommit({ commit, isClean }: Pick<Origin, "commit" | "isClean">): string {
   return commit === undefined ? "" : `${commit.slice(0, 8)} (${isClean ? "clean" : "dirty"})`;
 }

@@ -9,14 +9,14 @@ import { resumableRollout } from "../stored/resume.ts";
 
 export interface Offer {
   readonly action: RolloutAction;
-  /** The definition through which it is taken. */
+  /** The definition through which the action is taken. */
   readonly name: string;
   readonly isWithdrawn: boolean;
-  /** The action is refused once this has changed. */
+  /** What the person has seen. The action is refused once that has changed. */
   readonly seen: Readonly<Record<"revision" | "stage" | "reason", string>>;
 }
 
-/** The lead may be withdrawn already, or have no earlier revision, while the `kinds` of its release can still go back. */
+/** The actions that a page offers. The lead may be withdrawn already, or have no earlier revision, while the `kinds` of its release can still go back. */
 export function offersFor(lead: KindDefinition, kinds: readonly KindDefinition[]): readonly Offer[] {
   const undo = [lead, ...kinds].flatMap(offersOf).find(({ action }) => action === "undo");
   return [...offersOf(lead).filter(({ action }) => action !== "undo"), ...(undo ? [undo] : [])];

@@ -4,7 +4,7 @@
 const podReason =
   /(?<=[:,] )(?:\w+BackOff|ErrImage\w+|InvalidImageName|(?:Create|Run)Container\w*Error|OOMKilled|Unschedulable|Failed(?:Create|Mount|Scheduling|AttachVolume)|ProvisioningFailed)\b/;
 
-/** For words only. `rest` is the message from that reason on. */
+/** Finds a pod's reason in a message, for display only. `rest` is the message from that reason on. */
 export function podCauseIn(message: string): { readonly reason: string; readonly rest: string } | undefined {
   const found = podReason.exec(message);
   return found === null ? undefined : { reason: found[0], rest: message.slice(found.index) };

@@ -62,7 +62,7 @@ export function reportOf(kind: Kind, state: ReleaseState, scheduled: Scheduled, 
   };
 }
 
-function haltOf({ step }: Scheduled): Omit<Halt, "for"> | undefined {
+function haltOf({ step }: Scheduled): Pick<Halt, "by" | "state"> | undefined {
   if (step.do === "stop") return { by: step.kind, state: "stopped" };
   return step.do === "wait" && step.for === "halt" ? step : undefined;
 }
@@ -70,23 +70,19 @@ function haltOf({ step }: Scheduled): Omit<Halt, "for"> | undefined {
 /** The kind of another release whose revision is on its way to a tree that `stopped` has broken. */
 function findFix(stopped: Kind, all: readonly Scheduled[]): Kind | undefined {
   const own = all.find(({ release }) => release.kinds.includes(stopped))?.release.kinds ?? [];
-  const isTrying = ({ release, standings, step }: Scheduled): boolean =>
+  const isDue = ({ standings }: Scheduled): boolean =>
     standings.some(
       (each) => each.is === "behind" && each.target.isUrgent && own.some((kind) => kind === each.brokenBy),
-    ) ||
-    (release.turn?.isUrgent === true &&
-      (standings.some(({ is }) => is === "moving") ||
-        (step.do === "wait" && ["minReady", "verification"].includes(step.for))) &&
-      release.activeKinds.some(({ state }) =>
-        state.triedAsFix?.some((fix) => own.some(({ name }) => name === fix.kind)),
-      ));
+    );
+  const isTrying = ({ release, standings, step }: Scheduled): boolean => {
+    const isJudging = step.do === "wait" && ["minReady", "verification"].includes(step.for);
+    if (!release.turn?.isUrgent || !(isJudging || standings.some(({ is }) => is === "moving"))) return false;
+    const fixes = release.activeKinds.flatMap(({ state }) => state.triedAsFix ?? []);
+    return fixes.some((fix) => own.some(({ name }) => name === fix.kind));
+  };
   return all
-    .find(
-      (each) =>
-        each.release.arrival === undefined &&
-        isTrying(each) &&
-        each.release.activeKinds.some((kind) => isBusy(kind, all)),
-    )
+    .filter((each) => isDue(each) || isTrying(each))
+    .find((each) => each.release.arrival === undefined && each.release.activeKinds.some((kind) => isBusy(kind, all)))
     ?.release.activeKinds.at(-1);
 }
 
@@ -120,7 +116,11 @@ function describeOwnStop(
   return stalled(stop.reason, `${stop.message} (${progress}). Apply corrected code, or run: ${commands}`);
 }
 
-function describeHalt(kind: Kind, { by, state }: Omit<Halt, "for">, { step, release }: Scheduled): ReconcileOutcome {
+function describeHalt(
+  kind: Kind,
+  { by, state }: Pick<Halt, "by" | "state">,
+  { step, release }: Scheduled,
+): ReconcileOutcome {
   const cause = step.do === "stop" ? describeStop(step, release) : by.state.stopped?.message;
   const advice =
     state === "withdrawn"

@@ -39,7 +39,7 @@ export function describeStop(stop: Stop, { settings }: Release): string {
   }
 }
 
-/** @param cause that of the other kind's stop */
+/** Says that `kind` waits for another kind. `cause` is the message of that kind's stop. */
 export function describeHalted(kind: Kind, by: Kind, state: string, cause?: string): string {
   const other = `the ${kind.nested.includes(by.name) ? "nested" : "linked"} kind ${by.definition.spec.kind}`;
   const fact = `${kind.latest} waits for the rollout of ${other}, which is ${state}`;
