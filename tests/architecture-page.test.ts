@@ -50,3 +50,11 @@ test.for(["tests", "tests/kinds"])("the README of %s names each of its folders",
   );
   expect(folders.map(({ name }) => name).filter((name) => !text.includes(`\`${name}\``))).toEqual([]);
 });
+
+test("every file that the page on releases names exists", () => {
+  const folder = join(repository, "packages/kinds/src/release");
+  const files = readFileSync(join(folder, "README.md"), "utf8").match(/(?<=`)[\w./-]+\.ts(?=`)/g) ?? [];
+  const exists = (file: string) => ["", "decide", "../definition"].some((each) => existsSync(join(folder, each, file)));
+  expect(files).toContain("step.ts");
+  expect(files.filter((file) => !exists(file))).toEqual([]);
+});
