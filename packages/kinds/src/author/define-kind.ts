@@ -37,7 +37,7 @@ type PathBelow<Value, Depth extends readonly 0[]> = Value extends readonly (infe
 /** An object as the cluster has it. */
 export type LiveObject = Pick<KubernetesObject, "apiVersion" | "kind" | "metadata"> & Untyped;
 
-/** The classes of `slipway import` declare the type of their live objects. */
+/** The type that `observed` returns for a child. The classes of `slipway import` declare it. */
 export type Observed<Child> = "~observed" extends keyof Child ? NonNullable<Child["~observed"]> : LiveObject;
 
 /** A label selector in one of Kubernetes' forms: kubectl's text, a Service's labels, or a Deployment's LabelSelector. */
@@ -57,7 +57,7 @@ type Selector =
 
 /** The form of a value of `secret`. */
 export interface SecretOptions {
-  /** @default "alphanumeric" */
+  /** The characters of the value. @default "alphanumeric" */
   readonly format?: "alphanumeric" | "hex" | "base64" | undefined;
   /** The number of characters, from 8 to 1024. @default 32 letters and digits, or else what `bytes` gives */
   readonly length?: number | undefined;
@@ -68,9 +68,9 @@ export interface SecretOptions {
 /** What `render` knows about an instance, apart from what {@link ClusterContext} adds. */
 export interface RenderContext<Spec = Untyped, Config = Untyped> {
   readonly name: string;
-  /** `""` for a cluster-scoped kind. */
+  /** The instance's namespace, or `""` for a cluster-scoped kind. */
   readonly namespace: string;
-  /** Validated, with its defaults. */
+  /** The instance's spec, validated and with its defaults. */
   readonly spec: Spec;
   /** The values given with `--config`. */
   readonly config: Config;
@@ -101,7 +101,7 @@ export interface RenderContext<Spec = Untyped, Config = Untyped> {
   lookup<Live = LiveObject>(resource: string, name: string, namespace?: string): Live | undefined;
 }
 
-/** The members of `render`'s context that need a later format than the first. */
+/** The fields of `render`'s context that need a later format than the first. */
 export interface ClusterContext {
   /** The instance's `metadata.uid`, which is new whenever its name is ordered again or restored. Slipway always sets it. */
   readonly uid?: string;
@@ -161,9 +161,9 @@ export interface KindSettings<Read extends ReadEntry = string | FixedRead, Creat
     /** A text such as `app=shop` that selects the pods. A HorizontalPodAutoscaler needs it. */
     readonly labelSelectorPath?: string;
   };
-  /** @default - the kind in lower case, with an English plural ending */
+  /** The name of the resource, such as `webapps`. @default - the kind in lower case, with an English plural ending */
   readonly plural?: string;
-  /** @default "Namespaced" */
+  /** Whether each instance belongs to a namespace. @default "Namespaced" */
   readonly scope?: "Namespaced" | "Cluster";
   /**
    * The resources of the children, as kubectl names them. A namespaced kind marks those that are cluster-scoped.
@@ -260,7 +260,7 @@ export function defineKind<
   return kind;
 }
 
-/** Code that calls another kind's `render` may have only a {@link RenderContext} to pass on. */
+/** A second signature of `render`, for a kind that calls another's and has only a {@link RenderContext} to pass on. */
 interface Delegable<Spec extends Schema, Status extends Schema | undefined, Config extends Schema | undefined> {
   render(
     chart: Chart,

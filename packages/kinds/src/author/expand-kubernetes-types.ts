@@ -50,7 +50,10 @@ export async function withKubernetesTypes<Given extends Pick<Description, "schem
   return { ...description, schemas: Object.fromEntries(schemas), problems };
 }
 
-/** @param above the types that contain this one */
+/**
+ * The JSON Schema of one of Kubernetes' types.
+ * @param above the types that contain this one
+ */
 function schemaOf(name: string, texts: Descriptions, above: readonly string[]): JsonObject {
   if (Object.hasOwn(simple, name)) return simple[name] as JsonObject;
   if (name.startsWith("[]")) return { type: "array", items: schemaOf(name.slice(2), texts, above) };

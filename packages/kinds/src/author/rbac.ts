@@ -7,7 +7,7 @@ const RBAC = "rbac.authorization.k8s.io";
 const read = ["get", "list", "watch"];
 const write = ["create", "update", "patch", "delete"];
 
-/** The controller gives an anchor to each instance that has cluster-scoped children, and to some that have delete hooks or dependencies. */
+/** The controller's rights on anchors, which `instances/ownership/anchor.ts` explains. */
 const onAnchors = { apiGroups: ["apps"], resources: ["controllerrevisions"], verbs: ["get", "create", "delete"] };
 
 /** A kind's identity and rights, the controller's rights on its instances, and those of tenants. */
@@ -64,7 +64,7 @@ export function authorsRulesIn(kindRole: KubernetesObject | undefined, { plural 
   return rules.slice(rules.findIndex((rule) => textsAt(rule, "resources").includes(`${plural}/finalizers`)) + 1);
 }
 
-/** The right to read in a fixed namespace is granted in that namespace alone. */
+/** A Role and a RoleBinding for each fixed namespace of `reads`, so that the right applies there alone. */
 function fixedReadRights(name: string, account: string, { fixedReads = [] }: KindSpec): KubernetesObject[] {
   return [...new Set(fixedReads.map(({ namespace }) => namespace))].flatMap((namespace) => {
     const metadata = { name, namespace };

@@ -123,7 +123,7 @@ interface Scopes extends Pick<KindSpec, "clusterCreates" | "clusterReads"> {
   readonly problems: readonly string[];
 }
 
-/** A definition lists the resources that have `scope: "Cluster"` like all others, and again in fields of their own. */
+/** Splits off the entries with `scope: "Cluster"`. A definition lists them like all others, and again in fields of their own. */
 export function splitScopes(raw: JsonObject): Scopes {
   const [settings, problems] = [{ ...raw }, [] as string[]];
   const [clusterCreates, clusterReads] = (["creates", "reads"] as const).map((setting) => {
@@ -161,7 +161,7 @@ export function pluralOf({ kind, plural }: Pick<KindSettings, "kind" | "plural">
   return plural ?? (/(?:s|x|z|ch|sh)$/.test(singular) ? `${singular}es` : `${singular}s`);
 }
 
-/** A definition stores the entries of `reads` that have a namespace in a field of their own. */
+/** Splits off the entries of `reads` that have a namespace, which a definition stores in a field of their own. */
 export function splitReads({ reads }: KindSettings): Pick<KindSpec, "reads" | "fixedReads"> {
   const isFixed = (entry: string | FixedRead): entry is FixedRead => isJsonObject(entry);
   const fixed = reads?.filter(isFixed) ?? [];
@@ -171,7 +171,7 @@ export function splitReads({ reads }: KindSettings): Pick<KindSpec, "reads" | "f
   };
 }
 
-/** Splits `deployments.apps`. */
+/** Splits a name such as `deployments.apps` into its resource and its API group. */
 export function parseResource(name: string): { readonly resource: string; readonly group: string } {
   const [resource = "", ...group] = name.split(".");
   return { resource, group: group.join(".") };

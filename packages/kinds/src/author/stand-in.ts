@@ -17,7 +17,7 @@ type React<Live> = (
 /** Plays the operator of one resource in `slipway dev` and test clusters. See {@link defineStandIn}. */
 export interface StandIn {
   readonly standsInFor: { readonly apiVersion: string; readonly kind: string };
-  /** Takes a live object of that resource. */
+  /** Says what the operator would make of a live object. */
   readonly react: (live: never, context: { readonly now: string }) => object;
 }
 

@@ -26,7 +26,7 @@ function jobOf(construct: AnyConstruct): ApiObject {
 function testsOf(construct: AnyConstruct): readonly ApiObject[] | undefined {
   const release = currentRender("verify").charts.get(construct.node.path)?.();
   if (release === undefined) return undefined;
-  // Two charts may have the same release, and the name of a Job has at most 63 characters.
+  // Two charts may have the same Helm release, and the name of a Job has at most 63 characters.
   const prefix = `${release.releaseName}-${nameOf(construct)}`.slice(0, 55).replace(/-$/, "");
   const tests = testsAmong(release.objects, prefix);
   if (!tests.some(({ kind }) => kind === "Job"))
@@ -43,7 +43,7 @@ function testsOf(construct: AnyConstruct): readonly ApiObject[] | undefined {
   });
 }
 
-/** A release compares the results of many instances, so the name is the construct's path without a leading name of the instance. */
+/** The name of a verification: its construct's path without the instance's name, so that a release can compare many instances. */
 function nameOf(job: AnyConstruct): string {
   const words = (text: string): string => `-${text}-`.toLowerCase().replace(/[^a-z0-9]+/g, "-");
   const path = job.node.path.slice(Chart.of(job).node.path.length);

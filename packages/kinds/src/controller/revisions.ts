@@ -41,7 +41,7 @@ export async function saveRevision(
   for (const each of stored.filter(({ metadata }) => !jsonEquals(metadata.ownerReferences, ownerReferences))) {
     await cluster
       .patch(each, [{ op: "add", path: "/metadata/ownerReferences", value: ownerReferences }])
-      // kube-apiserver refuses every patch to some revisions that earlier releases have created; see below.
+      // kube-apiserver refuses every patch to some revisions that earlier versions have created; see below.
       .catch((error: unknown) => (hasReason(error, "Invalid") ? each : Promise.reject(error)));
   }
   if (stored.some(({ metadata }) => metadata.name === revision.name)) return;

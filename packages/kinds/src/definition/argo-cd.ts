@@ -13,7 +13,7 @@ export function withSyncOptions(object: KubernetesObject): KubernetesObject {
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
-/** In Lua. Definitions and instances have the same conditions. Without `deletionMessage`, a deletion that is stuck would show no cause. */
+/** Argo CD's health check for definitions and instances, in Lua. Without `deletionMessage`, a stuck deletion would show no cause. */
 const healthCheck = `local found = {}
 for _, condition in ipairs(obj.status and obj.status.conditions or {}) do
   if condition.observedGeneration == obj.metadata.generation then found[condition.type] = condition end

@@ -8,7 +8,7 @@ import type { KindSpec } from "./kind-definition.ts";
 interface CatalogNote {
   readonly category: string;
   readonly icon: string;
-  /** As `additionalPrinterColumns` of a CRD. */
+  /** The kind's own columns, in the form of a CRD's `additionalPrinterColumns`. */
   readonly columns: readonly JsonObject[];
   readonly protectedBy?: string | undefined;
   /** The only name that an instance may have. The OpenAPI document leaves out the schema of names. */
@@ -17,10 +17,10 @@ interface CatalogNote {
 }
 
 const titlePrefix = "slipway/catalog/v1 ";
-/** kubectl downloads the OpenAPI document too, so a larger icon is left out. */
+/** The longest icon that the note takes, because kubectl downloads the OpenAPI document too. */
 const maxIconLength = 32 * 1024;
 
-/** Returns the members to add to the root of a kind's schema. */
+/** Returns the fields to add to the root of a kind's schema. */
 export function catalogNoteOf({ catalog, columns = [], protectedBy, schema }: Partial<KindSpec>): JsonObject {
   const [category, icon] = [textAt(catalog, "category"), textAt(catalog, "icon")];
   const naming = namingOf(schema?.name);

@@ -10,8 +10,8 @@ type Place = { readonly namespace: string; readonly name: string };
 export const controllerLease: Place = { namespace: kindsNamespace, name: controllerName };
 
 /**
- * How a controller names itself in the Lease. Its version is part of the name, because an earlier release that takes the Lease
- * over replaces the name, but would keep an annotation.
+ * How a controller names itself in the Lease. Its version is part of the name, because an older controller that takes
+ * the Lease over replaces the name, but would keep an annotation.
  */
 export function holderIdentity(name: string, version: string): string {
   return `${name}_v${version}`;

@@ -4,17 +4,17 @@ import type { KindSpec } from "./kind-definition.ts";
 import { type Rights, rightsOf } from "./rights.ts";
 import { jsonAnnotationOf } from "./rollout-record.ts";
 
-/** On a stored revision. */
+/** The annotation in which a stored revision keeps its {@link Declaration}. */
 export const declaredAnnotation = "slipway/declared";
 
 const format = 1;
 
-/** The record of the rollout has to fit into the same object's annotations. */
+/** The longest status schema that is noted. The record of the rollout has to fit into the same object's annotations. */
 const maxSchemaLength = 32 * 1024;
 
 export interface Declaration {
   readonly rights: Rights;
-  /** The schema of the status. Absent if it is very large, or if an earlier release has stored the revision. */
+  /** The schema of the status. It is absent if it is very large, or if a version before 0.3 has stored the revision. */
   readonly status?: JsonObject | undefined;
 }
 
@@ -27,7 +27,7 @@ export function formatDeclared(declared: Declaration): string {
   return formatJson(sortMembers({ format, ...declared }));
 }
 
-/** Returns `undefined` if the revision has no such annotation, or one in another format. */
+/** Reads the declaration on a stored revision. Returns `undefined` if it has none, or one in another format. */
 export function declaredOf(stored: KubernetesObject): Declaration | undefined {
   const { format: found, rights, status } = jsonAnnotationOf(stored, declaredAnnotation) ?? {};
   return found === format ? ({ rights, status } as Declaration) : undefined; // only the controller writes it

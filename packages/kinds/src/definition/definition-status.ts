@@ -13,7 +13,7 @@ export interface DefinitionStatus {
   /** The number of instances that run the latest revision. */
   readonly updatedInstances?: number | undefined;
   readonly rollout?: RolloutStatus | undefined;
-  /** `history.ts` reads and writes it. */
+  /** What has happened to the kind's revisions, as `history.ts` reads and writes it. */
   readonly history?: JsonObject | undefined;
   /** With the reason `IncompatibleSchema`: whether the schema lacks a field that instances still set. */
   readonly removesUsedField?: boolean | undefined;
@@ -94,16 +94,22 @@ export type RolloutReport = {
 interface StageCounts extends JsonObject {
   readonly instances: number;
   readonly updated: number;
-  /** The stages may be those of another kind. Versions before 0.3 left these two out for a kind alone. */
+  /**
+   * The stage's title, stored because the stages may be another kind's. Versions before 0.3 left it and `needsApproval`
+   * out for a lone kind.
+   */
   readonly title?: string | undefined;
   readonly needsApproval?: boolean | undefined;
 }
 
 export interface RolloutGate extends JsonObject {
-  /** `Wait` is for `waitSeconds`, `Kind` for another definition or release, and `Settling` for an instance that may soon give a `Proof`. */
+  /**
+   * What the rollout waits for. `Wait` is for `waitSeconds`, `Kind` for another definition or release, and `Settling`
+   * for an instance that may soon give a `Proof`.
+   */
   readonly reason: "Approval" | "Window" | "Action" | "Wait" | "Paused" | "Proof" | "Kind" | "Settling";
   readonly message: string;
-  /** From 1. */
+  /** The number of the stage that waits, from 1. */
   readonly stage?: number | undefined;
   /** When the wait ends, or the next window opens. */
   readonly until?: string | undefined;

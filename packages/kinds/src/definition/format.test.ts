@@ -33,7 +33,7 @@ test.each(
   ).toBeDefined();
 });
 
-test("only a CRD of an earlier release is too old, and only for format 2", () => {
+test("only a CRD of an earlier version is too old, and only for format 2", () => {
   const earlier = { ...kindDefinitionCrd, metadata: { name: kindDefinitionCrd.metadata.name } };
   expect(findOutdatedCrd(1, earlier)).toBeUndefined();
   expect(findOutdatedCrd(2, earlier)).toContain("Upgrade the controller");

@@ -50,7 +50,7 @@ const format5Features: readonly Feature[] = [{ call: "secret with options" }];
 
 const format6Features: readonly Feature[] = [{ call: "verify" }];
 
-/** Formats 5 and 6 have no fields of their own, so the CRD shows them in titles. An upgrade only adds to a stored CRD. */
+/** The titles by which the CRD shows formats 5 and 6, which have no fields of their own. An upgrade only adds to a stored CRD. */
 export const formatTitle = "Up to 5";
 export const bundleTitle = "Up to 6";
 

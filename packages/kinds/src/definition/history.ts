@@ -13,7 +13,7 @@ import { jsonAnnotationOf } from "./rollout-record.ts";
 const historyFormat = 1;
 const keptEntries = 50;
 
-/** The history is copied into an annotation for backups, so its texts are short. */
+/** The longest text in an entry. It is short, because the history is copied into an annotation for backups. */
 const maxTextLength = 300;
 
 /** On a definition: the entry for its last undo, which needs no right to write the status. The controller copies it there. */
@@ -21,9 +21,9 @@ export const undoneAnnotation = "slipway/undone";
 
 /** Who has done something when. The controller's own entries have only the time. */
 export type Origin = {
-  /** RFC 3339, by the clock of whoever has written the entry. */
+  /** The time in RFC 3339, by the clock of whoever has written the entry. */
   readonly time: string;
-  /** As the cluster has named them. */
+  /** The user, as the cluster has named them. */
   readonly user?: string | undefined;
   /** The commit that `apply` ran in, and whether Git saw no changes beside it. */
   readonly commit?: string | undefined;
@@ -32,12 +32,12 @@ export type Origin = {
 
 export type HistoryEntry = Origin & {
   readonly event: "published" | "approved" | "paused" | "stopped" | "resumed" | "undone" | "completed";
-  /** An approval may be about the revisions of nested kinds. */
+  /** The revisions that the event is about. For an approval, they may be those of nested kinds. */
   readonly revisions: readonly string[];
   readonly message?: string | undefined;
 };
 
-/** The oldest first. A history of a newer format has none. */
+/** The entries of a kind's history, the oldest first. A history of a newer format has none. */
 export function entriesOf(definition: KubernetesObject): readonly HistoryEntry[] {
   const history = objectAt(definition, "status", "history");
   if (isNewer(history)) return [];
@@ -81,7 +81,7 @@ function isNewer({ format }: JsonObject): boolean {
   return Number(format) > historyFormat;
 }
 
-/** The CRD does not check entries, and whoever may approve can write any. */
+/** Reads one entry and checks its fields, because the CRD does not, and whoever may approve can write any. */
 function readEntry(stored: JsonObject): HistoryEntry {
   const texts = ["user", "commit", "message"].map((field) => [field, textAt(stored, field)]).filter(([, text]) => text);
   return {

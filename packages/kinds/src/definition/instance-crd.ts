@@ -23,9 +23,8 @@ const renamesAnnotation = "slipway/renames";
 
 /**
  * Returns the CRD that serves a kind's instances.
- *
- * @param present the CRD in the cluster. Its other versions stay listed but unserved, because stored objects and their
- * managed fields may name them.
+ * @param present the CRD in the cluster. Its other versions stay listed but are not served, because stored objects and
+ *   their managed fields may name them.
  */
 export function instanceCrd(spec: KindSpec, present?: KubernetesObject): KubernetesObject {
   const { group, version, kind, plural, scope, schema, columns = [], catalog } = spec;
@@ -146,7 +145,7 @@ function statusFieldsOf(crd: KubernetesObject): JsonObject {
   return objectAt(version, "schema", "openAPIV3Schema", "properties", "status", "properties");
 }
 
-/** The CRD of an earlier release has no place for findings. It stays in use while its definition is refused. */
+/** Whether a kind's CRD has a place for findings. One from version 0.1 may not, and stays in use while its definition is refused. */
 export function storesFindings(crd: KubernetesObject): boolean {
   return "findings" in objectAt(statusFieldsOf(crd), "reconciled", "properties");
 }

@@ -7,7 +7,7 @@ import { conditionsSchema, readyColumns } from "./status-schema.ts";
 const text = { type: "string" } as const;
 const texts = { type: "array", items: text } as const;
 const open = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
-/** Two field managers cannot each contribute a part of it. */
+/** Gives an object one field manager, so that two cannot each contribute a part of it. */
 const atomic = { "x-kubernetes-map-type": "atomic" } as const;
 
 function described(description: string, schema: JsonObject): JsonObject {

@@ -1,14 +1,14 @@
 import type { GroupVersionKind, JsonObject, KubernetesObject } from "@slipway/objects";
 import type { Rename } from "../schema/served-schema.ts";
 
-/** A CRD's group needs a dot, so this one extends the prefix of Slipway's annotations. */
+/** The group, version and kind of definitions. A CRD's group needs a dot, so it extends the prefix of Slipway's annotations. */
 export const kindDefinitionKind: GroupVersionKind = {
   group: "kinds.slipway",
   version: "v1alpha1",
   kind: "KindDefinition",
 };
 
-/** Holds the controller, each kind's ServiceAccount and its revisions. */
+/** The namespace of the controller, and of each kind's ServiceAccount and revisions. */
 export const kindsNamespace = "slipway-kinds";
 
 /** A kind module as the cluster stores it. It is cluster-scoped and named like its CRD: `webapps.acme.example`. */
@@ -28,7 +28,7 @@ export interface KindSpec extends KindCode {
   readonly plural: string;
   readonly shortNames?: readonly string[] | undefined;
   readonly categories?: readonly string[] | undefined;
-  /** As `subresources.scale` of a CRD. */
+  /** The fields that `kubectl scale` uses, in the form of a CRD's `subresources.scale`. */
   readonly scale?: JsonObject | undefined;
   readonly scope: "Namespaced" | "Cluster";
   /** Structural schemas. `status` has only the author's fields; the controller adds its own. */
@@ -39,13 +39,13 @@ export interface KindSpec extends KindCode {
   };
   /** The boolean field that protects an instance from deletion: `spec.deletionProtection`. */
   readonly protectedBy?: string | undefined;
-  /** As `additionalPrinterColumns` of a CRD. Ready and Age are added. */
+  /** The kind's own columns, in the form of a CRD's `additionalPrinterColumns`. Ready and Age are added. */
   readonly columns?: readonly JsonObject[] | undefined;
   /** The resources of the children, as kubectl names them: `deployments.apps`, `services`. */
   readonly creates: readonly string[];
   /** The resources that `lookup` and `list` may read. */
   readonly reads?: readonly string[] | undefined;
-  /** The resources that they may read in one namespace, whichever the instance is in. */
+  /** The resources that `lookup` and `list` may read in one namespace, whichever the instance is in. */
   readonly fixedReads?: readonly FixedRead[] | undefined;
   /** The cluster-scoped resources among `creates` that a namespaced kind may create. */
   readonly clusterCreates?: readonly string[] | undefined;
@@ -56,7 +56,7 @@ export interface KindSpec extends KindCode {
   /** Whether the bundle calls `unique`. */
   readonly hasUniqueValues?: boolean | undefined;
   readonly rollout?: RolloutSettings | undefined;
-  /** Description, category and icon. */
+  /** The description, category and icon that the dashboard shows. */
   readonly catalog?: JsonObject | undefined;
   /** The child Secrets that an instance's users may see. */
   readonly credentials?: readonly string[] | undefined;
@@ -86,7 +86,7 @@ export interface KindCode extends JsonObject {
 /** What a Helm chart sees of a cluster. */
 export interface Capabilities extends JsonObject {
   readonly kubeVersion: string;
-  /** In both of Helm's forms: `apps/v1` and `apps/v1/Deployment`. */
+  /** The served APIs, in both of Helm's forms: `apps/v1` and `apps/v1/Deployment`. */
   readonly apiVersions: readonly string[];
 }
 

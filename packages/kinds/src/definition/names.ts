@@ -2,22 +2,22 @@ import type { NamespacedName } from "@slipway/objects";
 import { listFirst } from "@slipway/objects/internal";
 import type { KindSpec } from "./kind-definition.ts";
 
-/** On every object of a kind's instances; watches select by it. */
+/** The label on every object of a kind's instances, by which watches select. */
 export const kindLabel = "slipway/kind";
-/** On the children of one instance. */
+/** The label that says which instance a child belongs to. */
 export const instanceLabel = "slipway/instance";
-/** On the Secret with an instance's generated values. It is no child, so that nothing prunes it. */
+/** The label on the Secret with an instance's generated values. That Secret is no child, so that nothing prunes it. */
 export const secretLabel = "slipway/secrets-of";
-/** On that Secret during an adoption: the keys whose values the user has chosen, separated by commas. */
+/** On the generated Secret during an adoption: the keys whose values the user has chosen, separated by commas. */
 export const seededAnnotation = "slipway/seeded";
 
-/** On an object whose status a stand-in has written, and on the objects that it has made. */
+/** The annotation on an object whose status a stand-in has written, and on the objects that it has made. */
 export const simulatedAnnotation = "slipway/simulated";
 
 /** The manager of what the controller writes as itself. */
 export const controllerManager = "slipway-controller";
 
-/** `shop/web`, or `web` for a cluster-scoped instance. */
+/** The key of an instance: `shop/web`, or `web` if it is cluster-scoped. */
 export function formatKey({
   namespace = "",
   name = "",

@@ -7,10 +7,10 @@ export function compressCode(code: string | Uint8Array): Uint8Array {
   return gzipSync(typeof code === "string" ? strToU8(code) : code, { level: 9, mtime: 0 });
 }
 
-/** The sandbox loads no larger bundle. */
+/** The largest bundle that the sandbox loads. */
 const maxCodeBytes = 16 * 2 ** 20;
 
-/** Every pass over a definition asks for the digest of its bundle, so the latest ones are kept. */
+/** The digests of recent bundles, kept because every pass over a definition asks for one. */
 const digests = new Map<string, string>();
 const maxDigests = 64;
 
@@ -19,7 +19,7 @@ export function digestOfCode(packed: string): string {
   return digests.get(packed) ?? noteDigestOfCode(packed, bytesToHex(sha256(decompress(packed) ?? strToU8(packed))));
 }
 
-/** For a caller that has a faster way to the SHA-256 of a sound bundle's text. */
+/** Remembers a bundle's digest, for a caller that has a faster way to the SHA-256 of its text. */
 export function noteDigestOfCode(packed: string, digest: string): string {
   if (digests.size > maxDigests) digests.clear();
   digests.set(packed, digest);
@@ -39,7 +39,7 @@ function decompress(packed: string): Uint8Array | undefined {
   }
 }
 
-/** gzip ends with a checksum of the text and with its length, which tell most bundles apart without decompressing them. */
+/** The end of a gzip stream. Its checksum and length tell most bundles apart without decompressing them. */
 function trailerOf(packed: string): string {
   return /^[A-Za-z\d+/]{14,}=*$/.test(packed.slice(-16)) && packed.length >= 16
     ? atob(packed.slice(-16)).slice(-8)

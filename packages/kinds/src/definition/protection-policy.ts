@@ -15,9 +15,10 @@ export const protectionBinding: ObjectRef = {
 };
 
 /**
- * The policy recognises an instance by the condition that the controller writes. One that the controller has not seen yet has the
- * default status of its CRD, and a resource whose status the controller may write. A list of kinds as the policy's parameter would
- * be simpler, but every aggregated API server would need the right to read it.
+ * The CEL variables of the policy. The policy recognises an instance by the condition that the controller writes. One
+ * that the controller has not seen yet has the default status of its CRD, and a resource whose status the controller
+ * may write. A list of kinds as the policy's parameter would be simpler, but every aggregated API server would need the
+ * right to read it.
  */
 const variables = {
   isNamespace: "request.resource.group == '' && request.resource.resource == 'namespaces'",

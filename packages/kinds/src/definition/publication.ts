@@ -3,19 +3,19 @@
 import { isJsonObject, type JsonValue, type KubernetesObject, sortMembers } from "@slipway/objects";
 import { releaseAnnotation } from "@slipway/objects/internal";
 
-/** On a KindDefinition: `{"digest":"…","format":1,"with":{"stores.acme.example":"…"}}`. */
+/** The format of the annotation on a KindDefinition: `{"digest":"…","format":1,"with":{"stores.acme.example":"…"}}`. */
 export { releaseAnnotation };
 
 const format = 1;
 
 export interface Publication {
-  /** Of the definition's code and config as they were built. Digests are compared with each other, and never recomputed. */
+  /** A digest of the definition's code and config as they were built. Digests are compared with each other, and never recomputed. */
   readonly digest: string;
   /** The digests of the kinds that were built with it and can share a tree with it, by the names of their definitions. */
   readonly with: Readonly<Record<string, string>>;
 }
 
-/** Returns `undefined` if the annotation is missing, is malformed or has another format. */
+/** Reads the publication that a definition states. Returns `undefined` if the annotation is missing, malformed or of another format. */
 export function publicationOf({ metadata }: Pick<KubernetesObject, "metadata">): Publication | undefined {
   const stated = parse(metadata.annotations?.[releaseAnnotation]);
   if (!isJsonObject(stated) || stated.format !== format) return undefined;

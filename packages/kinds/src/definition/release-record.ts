@@ -16,7 +16,7 @@ export type ReleaseRecord = {
 
   /** Whether the revision has yet to begin. */
   readonly isArriving?: boolean | undefined;
-  /** What the publisher stated for the last revision that has begun. */
+  /** The digest that the publisher stated for the last revision that has begun. */
   readonly digest?: string | undefined;
   /** The listed kind that the release is waiting for. */
   readonly missing?: string | undefined;
@@ -54,13 +54,13 @@ export type ReleaseRecord = {
   readonly beside?: Readonly<Record<string, string>> | undefined;
 };
 
-/** The trees that have a member in `wave` take their turn together. It has one wave for each layer of their members. */
+/** One turn of a release, which the trees with a member in `wave` take together. It has one wave for each layer of their members. */
 export type Turn = {
-  /** Rises from one turn to the next, until a gate. A kind that records a lower number than another has missed a write. */
+  /** The number of the turn, which rises until a gate. A kind that records a lower number than another has missed a write. */
   readonly number: number;
-  /** How its trees were when it began. */
+  /** How the trees were when the turn began. */
   readonly health: "broken" | "ready" | "down";
-  /** Whether it is a fix, a return or a save, and so waits at no gate. */
+  /** Whether the turn is a fix, a return or a save, and so waits at no gate. */
   readonly isUrgent?: boolean | undefined;
   /** The kinds whose latest revisions its trees take. */
   readonly target: readonly string[];
@@ -68,7 +68,7 @@ export type Turn = {
   readonly moved: readonly string[];
   /** Whether its trees have been ready and have seen the change. The writes of their verifications do not take that back. */
   readonly isSettled?: boolean | undefined;
-  /** When that wave began, in milliseconds since 1970. It is absent while the turn waits for something else than its trees. */
+  /** When the last wave began, in milliseconds since 1970. It is absent while the turn waits for something else than its trees. */
   readonly sinceMs?: number | undefined;
 };
 

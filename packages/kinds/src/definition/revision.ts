@@ -3,10 +3,10 @@ import type { Rights } from "./rights.ts";
 
 /** One version of a kind's code. It is stored as a ControllerRevision. */
 export interface Revision {
-  /** `webapps-3f9c0a17be`, from a hash of the code. */
+  /** A name such as `webapps-3f9c0a17be`, from a hash of the code. */
   readonly name: string;
   readonly code: KindCode;
-  /** What its definition listed. Only a stored revision has them, and only the present definition grants any. */
+  /** The rights that the revision was published with. Only a stored revision has them, and only the present definition grants any. */
   readonly rights?: Rights | undefined;
 }
 

@@ -3,7 +3,7 @@ import type { KindSpec } from "./kind-definition.ts";
 
 export type Rights = Pick<KindSpec, "creates" | "clusterCreates" | "reads" | "fixedReads" | "clusterReads">;
 
-/** One entry, as its author writes it. */
+/** One entry of `creates` or `reads`, as its author writes it. */
 export interface Right {
   readonly setting: "creates" | "reads";
   readonly resource: string;
@@ -50,7 +50,7 @@ export function hasRight(rights: Rights, { setting, resource, namespace, scope }
   return (rights[setting] ?? []).includes(resource) && (scope === undefined || (wide ?? []).includes(resource));
 }
 
-/** `"services"`, or `{ resource: "configmaps", namespace: "platform" }`. */
+/** A right as an author writes it: `"services"`, or `{ resource: "configmaps", namespace: "platform" }`. */
 export function formatRight({ resource, namespace, scope }: Right): string {
   if (namespace !== undefined) return `{ resource: "${resource}", namespace: "${namespace}" }`;
   return scope === undefined ? `"${resource}"` : `{ resource: "${resource}", scope: "${scope}" }`;

@@ -2,7 +2,7 @@
 import { isJsonObject, type JsonObject, type KubernetesObject, objectsAt, textAt, textsAt } from "@slipway/objects";
 import type { RolloutStatus } from "./definition-status.ts";
 
-/** On a definition, and on its newest revision. Tenants can write neither. */
+/** The annotation with the record, on a definition and on its newest revision. Tenants can write neither. */
 export const rolloutAnnotation = "slipway/rollout";
 
 export const rolloutRecordFormat = 1;
@@ -20,9 +20,9 @@ export interface RolloutRecord {
 
 export interface RecordedInstances {
   readonly revision: string;
-  /** The day on which they were first missed, as `2026-01-31`. A restore may bring them back. */
+  /** The day on which the instances were first missed, as `2026-01-31`. A restore may bring them back. */
   readonly absentSince?: string | undefined;
-  /** `namespace/name` */
+  /** The instances, each as `namespace/name`. */
   readonly keys: readonly string[];
 }
 
@@ -40,7 +40,7 @@ export function jsonObjectIn(text: string | undefined): JsonObject | undefined {
   }
 }
 
-/** Returns `undefined` if the object has no record, or one in another format. */
+/** Reads the record on a definition or a revision. Returns `undefined` if it has none, or one in another format. */
 export function rolloutRecordOf(object: KubernetesObject): RolloutRecord | undefined {
   const stored = jsonAnnotationOf(object, rolloutAnnotation);
   if (stored?.format !== rolloutRecordFormat) return undefined;

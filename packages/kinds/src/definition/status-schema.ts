@@ -47,7 +47,7 @@ export const controllerStatusFields: Readonly<Record<string, JsonObject>> = {
   },
 };
 
-/** The controller also writes `revisionChange`, unless the kind has a field of that name, which earlier releases allowed. */
+/** The schema of `status.revisionChange`. The controller writes it unless the kind has a field of that name, as version 0.1 allowed. */
 export const revisionChangeSchema: JsonObject = {
   type: "object",
   description: "What the last change of revision has done to this instance.",

@@ -10,7 +10,7 @@ export interface KeptClaim {
 }
 
 export interface Amendments {
-  /** That of the instance. */
+  /** The instance's name. */
   readonly name: string;
   readonly annotations: { readonly children: string; readonly annotations: Readonly<Record<string, string>> }[];
   readonly keptClaims: KeptClaim[];
@@ -92,7 +92,7 @@ function volumesOf(child: Child): NonNullable<NonNullable<Child["spec"]>["volume
   return Array.isArray(volumes) ? volumes : [];
 }
 
-/** If the earlier claim is still rendered, only this volume goes back to it. */
+/** Gives a volume's claim its earlier name. If the earlier claim is still rendered, only this volume goes back to it. */
 function renameClaim(workload: Child, volume: string, earlier: string, all: readonly Child[]): void {
   const source = volumesOf(workload).find(({ name }) => name === volume)?.persistentVolumeClaim;
   if (source === undefined) return;
@@ -109,7 +109,7 @@ function renameClaim(workload: Child, volume: string, earlier: string, all: read
     if (other?.claimName === present) other.claimName = earlier;
 }
 
-/** Returns the claim that the StatefulSet mounts instead. */
+/** Replaces a claim template of a StatefulSet by one claim, and returns that claim. */
 function detachTemplate(set: Child, template: Child, claimName: string): Child {
   const { name } = template.metadata;
   if ((set.spec?.replicas ?? 1) > 1) {

@@ -3,10 +3,10 @@ import type { JsonObject, KubernetesObject } from "@slipway/objects";
 
 const hookAnnotation = "helm.sh/hook";
 
-/** An eviction says nothing about the release. */
+/** Keeps an evicted pod from failing a test, because an eviction says nothing about the release. */
 const podFailurePolicy = { rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget" }] }] };
 
-/** Many tests have random names, so their Jobs are named `PREFIX-test-1` and so on, in Helm's order, which is by name. */
+/** The tests among a chart's objects. Many have random names, so their Jobs become `PREFIX-test-1` and so on, in Helm's order by name. */
 export function testsAmong(objects: readonly JsonObject[], prefix: string): readonly KubernetesObject[] {
   const tests = (objects as readonly KubernetesObject[]).flatMap((object) => {
     const { [hookAnnotation]: events = "", ...annotations } = object.metadata.annotations ?? {};
@@ -23,7 +23,7 @@ export function testsAmong(objects: readonly JsonObject[], prefix: string): read
   ];
 }
 
-/** A Pod becomes a Job, so that the kind needs no right to make pods. */
+/** Makes a Job of a test, so that the kind needs no right to make pods. */
 function asJob(test: KubernetesObject, name: string): KubernetesObject {
   const { namespace, labels, annotations } = test.metadata;
   const metadata = { name, namespace, labels, annotations };

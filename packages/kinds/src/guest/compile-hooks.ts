@@ -13,7 +13,7 @@ export function compileWithHooks(app: App, count: number): readonly Compiled[] {
   }
 }
 
-/** The build cannot see the hooks of a library, so such a bundle may reach a controller that cannot run them. */
+/** Throws if an app has a hook. The build cannot see those of a library, so a bundle may reach a controller that cannot run them. */
 export function refuseHooks(app: App): void {
   for (const { kind, name, metadata } of app.node.findAll().filter(ApiObject.isApiObject)) {
     if (metadata.toJson()?.annotations?.["helm.sh/hook"] === undefined) continue;

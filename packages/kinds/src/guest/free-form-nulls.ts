@@ -1,6 +1,6 @@
 /**
- * Core drops null members, as cdk8s does, and a server refuses them in typed fields. In free-form values they have a meaning:
- * to Helm, null removes a default of the chart. This file puts those back into custom children.
+ * Core drops null fields, as cdk8s does, and a server refuses them in typed fields. In free-form values they have a
+ * meaning: to Helm, null removes a default of the chart. This file puts those back into custom children.
  */
 import type { ApiObject } from "@slipway/core";
 import type { JsonObject } from "@slipway/objects";
@@ -9,7 +9,7 @@ import { describe } from "./describe.ts";
 
 type Tree = Readonly<Record<string, unknown>>;
 
-/** The names of the null members that a spec or config has where its schema declares no fields. */
+/** The names of the null fields that a spec or config has where its schema declares no fields. */
 export function freeFormNulls(kind: Kind, given: Readonly<Record<"spec" | "config", JsonObject>>): ReadonlySet<string> {
   if (!JSON.stringify([given.spec, given.config]).includes(":null")) return new Set();
   const { schemas } = describe(kind);

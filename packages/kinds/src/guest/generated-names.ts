@@ -1,7 +1,10 @@
 import { type ApiObject, Chart } from "@slipway/core";
 import { callHost } from "./host.ts";
 
-/** A StatefulSet labels its pods with its name and a hash of up to ten characters, and a label has at most 63. */
+/**
+ * The longest names that work. A StatefulSet labels its pods with its name and a hash of up to ten characters, and a
+ * label has at most 63.
+ */
 const maxLength = { statefulSet: 52, label: 63 } as const;
 
 /** The chart of an instance. Core generates names as cdk8s does, and a tenant's name can make them unfit for their kind. */
@@ -13,7 +16,7 @@ export class InstanceChart extends Chart {
   }
 }
 
-/** The hash at the end stays, so that different constructs keep different names. */
+/** Makes a generated name valid for its kind. The hash at the end stays, so that different constructs keep different names. */
 function fitName(name: string, groupKind: string): string {
   if (groupKind.startsWith("rbac.authorization.k8s.io/")) return name;
   const isLabel = ["apps/StatefulSet", "core/Service", "core/Namespace"].includes(groupKind);

@@ -12,7 +12,7 @@ const readClock = unavailable(
   "every render of an instance must give the same children. Put the time in the spec.",
 );
 
-/** Any member can be imported, as libraries do in passing, and explains itself when it is called. */
+/** Stands in for a module of Node. Anything can be imported from it, as libraries do in passing, and explains itself when it is called. */
 function getBuiltinModule(specifier: string): object {
   const name = specifier.replace(/^node:/, "");
   if (name === "crypto") return crypto;
@@ -22,7 +22,7 @@ function getBuiltinModule(specifier: string): object {
     if (member === "createRequire") return () => unavailable("require", NO_OUTSIDE);
     return Reflect.get(supplied, member) ?? unavailable(`${name}.${String(member)}`, NO_OUTSIDE);
   };
-  // Bundlers copy a module's own members and keep its prototype.
+  // Bundlers copy a module's own fields and keep its prototype.
   const module: object = Object.create(new Proxy({}, { get }));
   return module;
 }

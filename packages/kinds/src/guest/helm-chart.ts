@@ -30,14 +30,17 @@ export function defineHelmChart<Values>(archive: string): HelmChartClass<Values>
   });
 }
 
-/** Charts put the release's name into those of Services, which have no dots and begin with a letter. */
+/** The name of an instance's Helm release. Charts put it into the names of Services, which have no dots and begin with a letter. */
 function releaseNameOf(instance: string): string {
   if (instance.length <= maxReleaseName && /^[a-z][^.]*$/.test(instance)) return instance;
   const start = instance.replaceAll(".", "-").replace(/^\d/, "n$&").slice(0, 20);
   return `${start}-${callHost("hashText", "sha256", instance, "hex").slice(0, 8)}`;
 }
 
-/** Escaping cannot help, because a chart may evaluate a value once, twice or never. The text may be secret, so it is not quoted. */
+/**
+ * Throws if a text could run as a template or add fields. Escaping cannot help, because a chart may evaluate a value
+ * once, twice or never. The text may be secret, so it is not quoted.
+ */
 function refuseActiveText(text: string, place: string): void {
   const [found] = /\{\{|[\n\r\u0085\u2028\u2029]/.exec(text) ?? [];
   if (found === undefined) return;

@@ -3,7 +3,7 @@ import { describe } from "./describe.ts";
 import { GUEST_FUNCTION, type GuestRequest, NOT_ALLOWED } from "./protocol.ts";
 import { render } from "./render.ts";
 
-/** Runs last in every bundle, with the exports of the author's module. */
+/** Makes the author's kind callable by the sandbox. It runs last in every bundle. */
 export function serve({ default: kind }: { readonly default?: Kind }): void {
   if (typeof kind?.render !== "function") {
     throw new Error(

@@ -19,9 +19,15 @@ export interface HostCalls {
   stack(stack: string): string;
   log(text: string): void;
   secret(key: string): string;
-  /** A call of its own, because an earlier controller would overlook the options, and store a value that does not fit. */
+  /**
+   * `secret` with options. It is a call of its own, because an earlier controller would overlook the options, and store
+   * a value that does not fit.
+   */
   secretWithOptions(key: string, options: JsonValue): string;
-  /** @param version absent in earlier bundles, which get the version that the cluster prefers */
+  /**
+   * Returns a live child.
+   * @param version absent in earlier bundles, which get the version that the cluster prefers
+   */
   observed(
     group: string,
     kind: string,
@@ -30,7 +36,10 @@ export interface HostCalls {
     version?: string,
   ): KubernetesObject | undefined;
   lookup(resource: string, name: string, namespace: string | null): KubernetesObject | undefined;
-  /** @param selector in JSON, as the module has written it */
+  /**
+   * Returns the objects of a resource that match a selector.
+   * @param selector in JSON, as the module has written it
+   */
   list(resource: string, selector: string, namespace: string | null): readonly KubernetesObject[];
   /** Returns a chart's objects if helm has rendered them. `digest` stands for the archive, which is large. */
   chart(digest: string, release: ChartRelease): readonly KubernetesObject[] | undefined;
@@ -42,14 +51,14 @@ export interface HostCalls {
 
 type Texts<Name extends string> = Readonly<Record<Name, string>>;
 
-/** `values` is JSON. */
+/** The Helm release as which a chart is rendered. `values` is JSON. */
 export type ChartRelease = Texts<"releaseName" | "namespace" | "values"> & { readonly hasTests?: boolean | undefined };
 
 /** One thing that a render has asked for. `children` stands for all of them, where it is unknown which were observed. */
 export type Question =
   | { readonly sort: "labels" | "annotations" | "children" }
   | { readonly sort: "secret"; readonly key: string }
-  /** `input` is a digest of the chart, the release and the values. */
+  /** `input` is a digest of the chart, the Helm release and the values. */
   | { readonly sort: "chart"; readonly input: string }
   | ({ readonly sort: "observed"; readonly version?: string | undefined } & Texts<
       "group" | "kind" | "namespace" | "name"
@@ -57,7 +66,7 @@ export type Question =
   | ({ readonly sort: "lookup"; readonly namespace?: string | undefined } & Texts<"resource" | "name">)
   | ({ readonly sort: "list"; readonly namespace?: string | undefined } & Texts<"resource" | "name" | "selector">);
 
-/** Each sort is asked in one place, so equal questions have their members in the same order. */
+/** A text that identifies a question. Each sort is asked in one place, so equal questions have their fields in the same order. */
 export function keyOfQuestion(question: Question): string {
   return JSON.stringify(question);
 }
@@ -73,19 +82,19 @@ export type GuestRequest =
       readonly namespace: string;
       readonly spec: JsonObject;
       readonly config: JsonObject;
-      /** Controllers that know only format 1 send neither. */
+      /** The instance's labels. Controllers that know only format 1 send neither these nor `annotations`. */
       readonly labels?: Readonly<Record<string, string>>;
       readonly annotations?: Readonly<Record<string, string>>;
-      /** Controllers before format 4 send none. */
+      /** The instance's uid, which controllers before format 4 do not send. */
       readonly uid?: string;
-      /** An earlier controller would silently leave hooks out. */
+      /** Whether the controller runs hooks. An earlier one would silently leave them out. */
       readonly runsHooks?: true;
     };
 
 export interface Description {
-  /** The module's members other than `render` and the schemas. Not yet checked. */
+  /** The kind's fields other than `render` and the schemas, not yet checked. */
   readonly settings: JsonObject;
-  /** As JSON Schema. */
+  /** The kind's schemas, as JSON Schema. */
   readonly schemas: {
     readonly spec?: JsonObject;
     readonly status?: JsonObject;
@@ -101,9 +110,9 @@ export interface Rendering {
     readonly component: string;
     readonly transformer: string;
     readonly location?: SourceLocation | undefined;
-    /** Its marks of `unique`, each as `key=value`. */
+    /** The child's marks of `unique`, each as `key=value`. */
     readonly unique?: readonly string[] | undefined;
-    /** Indexes into `children`. */
+    /** The children that this one depends on, as indexes into `children`. */
     readonly dependsOn?: readonly number[] | undefined;
   }[];
   readonly status: JsonObject;
@@ -111,17 +120,17 @@ export interface Rendering {
   readonly needs?: string | undefined;
   readonly verdicts?: readonly Verdict[] | undefined;
   readonly selections?: readonly Selection[] | undefined;
-  /** The members of the context that the render has used. Earlier bundles cannot say, and are taken to have used all. */
+  /** The fields of the context that the render has used. Earlier bundles cannot say, and are taken to have used all. */
   readonly used?: readonly string[] | undefined;
 }
 
 /** What a call of `annotate` or `keepClaim` has found. */
 export interface Selection {
   readonly selector: string;
-  /** Only for `keepClaim`. */
+  /** The volume that a call of `keepClaim` has named. */
   readonly volume?: string;
   readonly needsTemplate?: boolean;
-  /** `workload`: the selector has matched, and the volume has not. */
+  /** How much has matched. With `workload`, the selector has matched and the volume has not. */
   readonly matches: "nothing" | "workload" | "all";
 }
 

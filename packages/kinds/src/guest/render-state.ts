@@ -17,7 +17,7 @@ export interface RenderState extends Amendments {
 
 let current: RenderState | undefined;
 
-/** Each render starts from a snapshot of the sandbox, so the state needs no end. */
+/** Begins the state of a render. It needs no end, because each render starts from a snapshot of the sandbox. */
 export function beginRender(name: string): RenderState {
   current = { name, releases: new Set(), charts: new Map(), rules: [], unique: [], annotations: [], keptClaims: [] };
   return current;

@@ -16,7 +16,7 @@ import { uniqueMarksOf } from "./unique-marks.ts";
 
 const MAX_OBJECTS = 1000;
 
-/** Returns a {@link Rendering} as JSON. */
+/** Runs a kind's `render` for one instance, and returns the {@link Rendering} as JSON. */
 export function render(kind: Kind, request: GuestRequest & { readonly call: "render" }): string {
   const { name, namespace } = request;
   const app = new App({ trace: true });
@@ -32,7 +32,7 @@ export function render(kind: Kind, request: GuestRequest & { readonly call: "ren
       return Reflect.get(target, member);
     },
   });
-  /** Whatever is thrown after `need` has lacked a value follows from that. */
+  /** Runs `work`, and ignores what it throws after `need` has lacked a value, because that is only a consequence. */
   const unlessWaiting = <Result>(work: () => Result): Result | undefined => {
     try {
       return work();
@@ -74,7 +74,7 @@ function keyOf(object: ApiObject, namespace: string): Verdict["key"] {
   return [group, object.kind, object.metadata.namespace ?? namespace, nameOf(object)];
 }
 
-/** `keepClaim` may rename a claim or a StatefulSet. */
+/** The name under which a child reaches the cluster. `keepClaim` may rename a claim or a StatefulSet. */
 function nameOf(object: ApiObject): string {
   const state = currentRender("observed");
   if (state.keptClaims.length === 0 || !/^(?:PersistentVolumeClaim|StatefulSet)$/.test(object.kind)) return object.name;

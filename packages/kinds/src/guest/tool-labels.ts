@@ -13,12 +13,12 @@ type Shape = JsonObject & {
   readonly spec?: { readonly selector?: { readonly matchLabels?: Texts }; readonly volumeClaimTemplates?: Shape[] };
 };
 
-/** Velero labels all that it restores. A copy of that would change Jobs and claim templates. */
+/** Leaves out the marks that Velero puts on all that it restores. A copy of them would change Jobs and claim templates. */
 export function withoutVeleroMarks(marks: Texts): Texts {
   return Object.fromEntries(Object.entries(marks).filter(([key]) => !key.startsWith("velero.io/")));
 }
 
-/** Selectors use this label too, so it cannot be hidden like the other marks of Argo CD. */
+/** The label by which Argo CD tracks objects. Selectors use it too, so it cannot be hidden like Argo CD's other marks. */
 const trackingLabel = "app.kubernetes.io/instance";
 const syncOptions = "argocd.argoproj.io/sync-options";
 
@@ -46,7 +46,7 @@ export function withPruneGuards(
   return { ...child, spec: { ...child.spec, volumeClaimTemplates } };
 }
 
-/** An option that the author has set stays. */
+/** Tells Argo CD neither to prune nor to delete an object. An option that the author has set stays. */
 function guarded(object: Shape): JsonObject {
   const { metadata } = object;
   const own = metadata?.annotations?.[syncOptions] ?? "";

@@ -64,7 +64,7 @@ class URLSearchParams {
   }
 }
 
-/** The host parses, so the results are Node's. */
+/** Stands in for the global `URL`. The host parses, so the results are Node's. */
 class URL {
   #parts: Record<string, string>;
 

@@ -1,4 +1,4 @@
-/** The members of zod 4's `_zod.def` that matter here. */
+/** The fields of zod 4's `_zod.def` that matter here. */
 interface Definition {
   readonly type?: string;
   readonly check?: string;

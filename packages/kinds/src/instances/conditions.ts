@@ -19,7 +19,10 @@ import type { ReconcileOutcome } from "../definition/outcome.ts";
 
 const maxMessageLength = 4_000;
 
-/** @param restarts whether the work begins anew, so that `Reconciling` counts its time from now */
+/**
+ * The conditions of an instance or a definition that report an outcome.
+ * @param restarts whether the work begins anew, so that `Reconciling` counts its time from now
+ */
 export function conditionsFor(
   object: KubernetesObject,
   { state, reason, message }: ReconcileOutcome,

@@ -23,7 +23,11 @@ interface PassOptions {
   readonly waitedMs?: number | undefined;
   /** The last states of Jobs that were deleted since the previous pass. @default none */
   readonly deleted?: readonly KubernetesObject[] | undefined;
-  /** A child whose name was free is not read. Its creation fails if the name has been taken since. @default all are read */
+  /**
+   * Whether a child's name was free in a recent list. A child whose name was free is not read. Its creation fails if
+   * the name has been taken since.
+   * @default all are read
+   */
   readonly wasFree?: WasNameFree | undefined;
   /** How many children are worked on at once. @default 16 */
   readonly concurrency?: number | undefined;
@@ -31,24 +35,24 @@ interface PassOptions {
   readonly mayAdopt?: ((live: KubernetesObject) => boolean) | undefined;
   /** Whether to dry-run new children too. A pass finds out by creating them. @default false */
   readonly checksCreations?: boolean | undefined;
-  /** Present in a preview, which looks for all consequences. */
+  /** Who asks for the change. It is present only in a preview, which looks for all consequences. */
   readonly preview?: { readonly asker: Asker } | undefined;
-  /** @default a new one */
+  /** The writer of the instance's metadata. @default a new one */
   readonly writer?: InstanceWriter;
-  /** Absent until a new leader has read the instance's release. */
+  /** The verifications that a release asks for. It is absent until a new leader has read the instance's release. */
   readonly verifying?: RequestedVerifications | undefined;
 }
 
 export interface RequestedVerifications {
   readonly request: VerificationRequest | undefined;
-  /** It has the verifications that the instance's own revision lacks. */
+  /** The latest revision, which has the verifications that the instance's own lacks. */
   readonly latest: Revision | undefined;
 }
 
 export interface UpcomingValues {
   /** By child, the values that only the instance's next revision marks. */
   readonly upcoming: ReadonlyMap<ObjectKey, readonly string[]>;
-  /** The revisions whose marks the pass knows. */
+  /** The revisions whose marks of `unique` the pass knows. */
   readonly revisions: readonly string[];
 }
 
@@ -56,13 +60,13 @@ export interface UpcomingValues {
 export interface PassContext extends RenderRequest, PassOptions {
   readonly rendered: Rendered;
   readonly kind: RunningKind;
-  /** It has the kind's own rights. */
+  /** A client with the kind's own rights. */
   readonly client: KubeClient;
   /** What the previous pass, or a backup, has recorded about the children. */
   readonly recorded: ChildRecords;
   readonly cause: Cause;
   readonly writer: InstanceWriter;
-  /** Absent in a preview, which takes no unique values. */
+  /** The unique values that the next revision marks. It is absent in a preview, which takes no values. */
   readonly upcomingValues?: UpcomingValues | undefined;
   /** The server's answers to the writes so far. */
   readonly written: KubernetesObject[];

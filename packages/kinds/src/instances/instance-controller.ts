@@ -55,13 +55,13 @@ interface LoadedPass extends Omit<InstancePass, "objects"> {
   readonly watchFailure: string | undefined;
 }
 
-/** What the passes of one kind share. Each request needs a connection, and more of them make a busy server no faster. */
+/** How many requests the passes of one kind may have under way. Each needs a connection, and more of them make a busy server no faster. */
 const requestsInFlight = 32;
 
 /** How long a new leader may take to read the linked kinds, before a new nested instance gets the stable revision. */
 const treesPatienceMs = 30_000;
 
-/** Begins the key of objects without an instance, and is followed by their label. No namespace has such a name. */
+/** The prefix of the queue's key for objects without an instance, which their label follows. No namespace has such a name. */
 const sweepPrefix = "leftovers of/";
 
 /** Keeps the instances of one kind as their code says. Each kind has its own queue, so that none can hold up another. */
@@ -80,7 +80,7 @@ export class InstanceController implements AsyncDisposable {
   readonly #early = new Set<string>();
   #assigned: KindRevisions;
   #trees: TreeView | undefined;
-  /** The new nested instances that wait for that, because their trees decide on their revisions. */
+  /** The new nested instances that wait for the view of the trees, because their trees decide on their revisions. */
   readonly #awaitingTrees = new Set<string>();
   #due: ReadonlyMap<string, string> | undefined;
   #requests: ReadonlyMap<string, VerificationRequest> | undefined;
@@ -164,7 +164,7 @@ export class InstanceController implements AsyncDisposable {
     return this.#memories.hasSeen(key, children) && this.kind.lookups.hasReported(key, others);
   }
 
-  /** With only their names and versions readable. */
+  /** An instance's objects, with only their names and versions readable. */
   childrenOf(key: string): readonly KubernetesObject[] {
     const instance = this.kind.instances.packed(key);
     return instance === undefined ? [] : this.kind.children.packedOf(parentOf(instance, this.kind.name));
@@ -359,7 +359,7 @@ export class InstanceController implements AsyncDisposable {
     };
   }
 
-  /** A pass that is skipped still renews `UpToDate`, because the kind may have a new revision. */
+  /** Skips a pass, but still renews `UpToDate`, because the kind may have a new revision. */
   async #skip(pass: LoadedPass): Promise<undefined> {
     const written = await reportInstance(pass.instance, undefined, pass);
     if (written !== pass.instance) pass.memory.passCache.update(inputsOf(pass, pass.packed, written));
@@ -387,7 +387,10 @@ function isNewlyNested(instance: KubernetesObject): boolean {
   return textAt(instance, "status", "revision") === "" && instance.metadata.labels?.[instanceLabel] !== undefined;
 }
 
-/** Only the status is taken from `written`: an edit that arrived during the pass must still cause another. */
+/**
+ * What the cache of passes compares. Only the status is taken from `written`: an edit that arrived during the pass must
+ * still cause another.
+ */
 function inputsOf(pass: LoadedPass, objects: readonly KubernetesObject[], written = pass.instance): PassInputs {
   const { instance, inputs, watchFailure } = pass;
   return {

@@ -13,10 +13,10 @@ import { FaultTimer } from "./status/fault-timer.ts";
 /** What is remembered about an instance between passes. All of it may be lost. */
 export interface InstanceMemory {
   readonly uid: string | undefined;
-  /** The labels and the field manager of its children. */
+  /** The labels and the field manager of the instance's children. */
   readonly marks: Omit<Parent, "object">;
   readonly passCache: PassCache;
-  /** With what must be masked in anything that is said about the render. */
+  /** The last render, with the values that must be masked in anything that is said about it. */
   readonly renderCache: RenderCache<{ readonly rendered: Rendered; readonly secrets: SecretValues }>;
   /** The Jobs that were deleted since the last pass, in their last state. */
   readonly deletedJobs: KubernetesObject[];
@@ -26,17 +26,17 @@ export interface InstanceMemory {
   failures: number;
   /** How often a watch has reported the change of something that the last render has fetched. */
   lookupChanges: number;
-  /** How many of those its status takes into account. */
+  /** How many of the `lookupChanges` the instance's status takes into account. */
   seenLookupChanges: number;
   /** Since when the deletion of its children has been refused without a break. */
   refusedSinceMs?: number | undefined;
   /** The versions of the custom children that its status is about. Some may be nested instances. */
   seen?: readonly (string | undefined)[] | undefined;
-  /** Absent if it is unknown what the present children were made from. */
+  /** What the render that made the present children has read, if that is known. */
   applied?: AppliedReads | undefined;
 }
 
-/** Deleted Jobs pile up while an instance is paused. Events also tell how a Job has ended. */
+/** How many deleted Jobs are remembered. They pile up while an instance is paused, and Events also tell how a Job has ended. */
 const maxDeletedJobs = 100;
 
 /** The memories of one kind's instances, by `namespace/name`. */

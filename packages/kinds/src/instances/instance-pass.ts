@@ -16,15 +16,15 @@ export interface InstancePass {
   readonly parent: Parent;
   /** The revision that the instance should run, if that is stored. */
   readonly revision: Revision | undefined;
-  /** Says why that is still a withdrawn one. */
+  /** Why the instance stays on a withdrawn revision, if it does. */
   readonly declinedUndo?: Finding | undefined;
-  /** Present on a deleted instance, whose hooks come from it once one has failed. */
+  /** The stable revision, from which delete hooks come once one has failed. It is present only for a deleted instance. */
   readonly stable?: Revision | undefined;
-  /** The revision that it will get later, if that may mark unique values. */
+  /** The revision that the instance will get later, if that may mark unique values. */
   readonly upcoming?: Revision | undefined;
   /** The name of the kind's latest revision. */
   readonly latest: string;
-  /** When the update to it is due, or `""` if there is nothing to say. Absent until a new leader knows. */
+  /** When the update to the latest revision is due, or `""` if there is nothing to say. Absent until a new leader knows. */
   readonly due?: string | undefined;
   readonly verifying?: RequestedVerifications | undefined;
   /** Says how the instance's tree stands, if it is in one. */

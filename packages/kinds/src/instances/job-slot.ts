@@ -1,4 +1,4 @@
-/** An instance runs one hook or action at a time. This file says whose turn it is. */
+/** An instance has one slot, in which it runs a hook or an action. This file says which of them gets it. */
 
 import type { HookEvent } from "@slipway/objects/facts";
 import { remedy } from "@slipway/objects/facts";
@@ -20,17 +20,20 @@ export interface ActionFacts {
   readonly isHookBusy: boolean;
   /** The events of the hooks that have yet to succeed. */
   readonly pending: readonly HookEvent[];
-  /** Whether others have its children's names or unique values, so that the action might work on their objects. */
+  /** Whether others have the names of the instance's children or unique values, so that the action might work on their objects. */
   readonly isTaken: boolean;
-  /** Whether its last install, restore or change has yet to become ready. */
+  /** Whether the instance's last install, restore or change has yet to become ready. */
   readonly isChanging: boolean;
-  /** Whether that gets nowhere. */
+  /** Whether the last install, restore or change gets nowhere. */
   readonly isStuck: boolean;
   /** Whether the action only passes the request on to nested instances, which judge their own state. */
   readonly isNested: boolean;
 }
 
-/** A tenant needs a backup most when a release has failed, so an action waits only for a change that may still succeed. */
+/**
+ * Whether an action may begin. A tenant needs a backup most when a release has failed, so it waits only for a change
+ * that may still succeed.
+ */
 export function mayBeginAction({ isHookBusy, pending, isTaken, isChanging, isStuck, isNested }: ActionFacts): boolean {
   // An install hook may be what brings the data.
   if (isHookBusy || isTaken || pending.some((event) => event.endsWith("-install"))) return false;
@@ -58,7 +61,10 @@ async function getsNowhere({ problems, waitingFor, context }: JudgedChildren): P
   return (await activePodsOf(waitingFor.live, context).catch(ifForbidden(() => []))).some(isStuckPod);
 }
 
-/** A hook waits for the running action of its instance, and then for those of the nested instances. It ends only a verification, because any other may be a restore. */
+/**
+ * The slot as hooks take it. A hook waits for the running action of its instance, and then for those of the nested
+ * instances. It ends only a verification, because any other may be a restore.
+ */
 export function slotForHooks(context: PassContext): HookSlot {
   return {
     async take() {

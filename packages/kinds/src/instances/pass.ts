@@ -49,7 +49,7 @@ interface PassResult extends Pick<InstanceReport, "own" | "record" | "applied" |
   readonly secrets?: SecretValues;
 }
 
-/** Returns `undefined` if there is nothing to report, for example because the instance is gone. */
+/** Runs one pass over an instance. Returns `undefined` if there is nothing to report, for example because the instance is gone. */
 export async function reconcileInstance(pass: InstancePass): Promise<InstanceReport | undefined> {
   const { instance, parent, objects, waitedMs, kind } = pass;
   if ((await mirrorProtection(pass)) || (await sweepEarlierInstance(pass))) return undefined;
@@ -63,7 +63,7 @@ export async function reconcileInstance(pass: InstancePass): Promise<InstanceRep
   return { ...status, ...ranking, outcome: { ...outcome, message } };
 }
 
-/** The children get their owners even while the instance is paused or stalled. */
+/** Takes an instance a step forward, and gives its children their owners even while it is paused or stalled. */
 async function advanceAndOwn(pass: InstancePass): Promise<PassResult | undefined> {
   const { instance, parent, revision, objects, kind } = pass;
   const result = await advance(pass);
@@ -108,10 +108,14 @@ async function finalize(pass: InstancePass): Promise<PassResult | undefined> {
   }
 }
 
-/** A cached render holds the Secrets that it has read, so one that has read more than this is not cached. */
+/** The most that a render may have read and still be cached, because a cached render holds the Secrets that it has read. */
 const maxCachedBytes = 32 * 2 ** 10;
 
-/** @param reclaims whether to take over objects that a restore has brought back. If there are any, the instance is rendered again. */
+/**
+ * Renders an instance, unless its render is cached, and applies the result.
+ * @param reclaims whether to take over objects that a restore has brought back. If there are any, the instance is
+ *   rendered again.
+ */
 async function renderAndApply(
   pass: InstancePass,
   revision: Revision,
@@ -161,7 +165,7 @@ async function renderAndApply(
   }
 }
 
-/** Write conflicts are rethrown, so that the queue retries them. */
+/** The message of an error. A write conflict is thrown again, so that the queue retries the pass. */
 function messageOf(error: unknown, { options }: RunningKind): string {
   if (isRetriedSilently(error) || options.signal.aborted) throw error;
   return error instanceof Error ? error.message : String(error);

@@ -27,14 +27,14 @@ import { findingOf, onlyInforms } from "./status/wording.ts";
 
 /** What one pass over an instance has found. */
 export interface InstanceReport extends Ranking {
-  /** The author's fields. @default those of the previous pass stay */
+  /** The author's fields of the status. @default those of the previous pass stay */
   readonly own?: JsonObject | undefined;
-  /** `children` and `reconciled`, where they change. */
+  /** The status fields `children` and `reconciled`, where they change. */
   readonly record?: JsonObject | undefined;
   readonly actions?: ActionReport | undefined;
   /** What was read for `record`, if the render was complete. */
   readonly applied?: AppliedReads | undefined;
-  /** Whether it stands in for a report that did not fit into the instance. @default false */
+  /** Whether this report stands in for one that did not fit into the instance. @default false */
   readonly lacksRoom?: boolean;
 }
 

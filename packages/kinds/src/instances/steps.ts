@@ -42,7 +42,7 @@ import { settleValues } from "./unique/settle-values.ts";
 
 export interface StepResults {
   readonly findings: Findings;
-  /** Absent if the whole render was refused, so that the previous record stays. */
+  /** What the steps have done. It is absent if the whole render was refused, so that the previous record stays. */
   readonly done?: Done | undefined;
 }
 
@@ -52,7 +52,10 @@ interface Done extends JudgedChildren {
   readonly actions: ActionReport;
 }
 
-/** A step takes the results that it builds on, so the types keep that order. The order of deletion is stored before any child is written. */
+/**
+ * Runs the steps of a pass. Each takes the results that it builds on, so the types keep that order. The order of
+ * deletion is stored before any child is written.
+ */
 export async function runSteps(context: PassContext): Promise<StepResults> {
   const { rendered, secrets, writer, kind } = context;
   const plan = await planPass(context);

@@ -46,7 +46,7 @@ export function preparePass(context: PassContext): PreparedPass {
   return { targets, hooks, order: orderTargets(targets, new Map(), undefined) };
 }
 
-/** An invalid render has neither children nor hooks. `invalid` then says what is wrong. */
+/** Like {@link preparePass}, but an invalid render gives neither children nor hooks, and `invalid` says what is wrong. */
 export function prepareIfValid(context: PassContext): PreparedPass & { readonly invalid?: string } {
   try {
     return preparePass(context);

@@ -2,16 +2,16 @@
 import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
 import type { Finding } from "../record/findings.ts";
 
-/** After this wait, pods and events are read to say why. Most children are ready sooner. */
+/** How long an instance waits before pods and events are read to say why. Most children are ready sooner. */
 export const diagnosisMs = 3_000;
 
-/** After this wait, the message says that the children may be waiting for a hook that waits for them. */
+/** How long an instance waits before its message says that the children may be waiting for a hook that waits for them. */
 export const deadlockMs = 15_000;
 
 /** How long the pods of a deleted Job get to stop before its action counts as over. */
 export const stoppingMs = 60_000;
 
-/** For a step that waits for something that no watch reports. */
+/** The finding that asks for a later pass, because a step waits for something that no watch reports. */
 export const unwatchedFinding: Finding = { reason: "Unwatched", recheckMs: 60_000 };
 
 const retryMs = { first: 500, last: 60_000 } as const;
@@ -24,26 +24,26 @@ export function waitedBy(instance: KubernetesObject, nowMs: number, deadlineMs: 
   return since?.status === "True" ? nowMs - Date.parse(textAt(since, "lastTransitionTime")) : deadlineMs;
 }
 
-/** Failures are retried ever more slowly. */
+/** The delay before a failed pass is retried, which doubles with each failure. */
 export function delayAfterFailure(earlierFailures: number): number {
   return Math.min(retryMs.first * 2 ** earlierFailures, retryMs.last);
 }
 
-/** An instance that waits is looked at to find the cause, and when the wait turns into a stall. */
+/** The delay before a waiting instance is looked at again, to find the cause or because the wait becomes a stall. */
 export function delayWhileWaiting(waitedMs: number, deadlineMs: number): number {
   const untilStallMs = waitedMs < deadlineMs ? deadlineMs - waitedMs : retryMs.last;
   return Math.min(Math.max(waitedMs / 2, diagnosisMs), retryMs.last, untilStallMs);
 }
 
-/** The child that keeps a set from being ready. A failed one will not recover by itself. */
+/** The child that keeps an instance from being ready. A failed one will not recover by itself. */
 export interface Wait {
   readonly message: string;
   readonly hasFailed: boolean;
-  /** @default it does not exist yet */
+  /** The child as the cluster has it. @default it does not exist yet */
   readonly live?: KubernetesObject | undefined;
   /** When the verdict changes even if the child does not, in milliseconds from now. @default never */
   readonly recheckMs?: number | undefined;
 }
 
-/** How long anything but an outage may take to pass, in milliseconds. */
+/** How long a fault other than an outage may take to pass, in milliseconds. */
 export const briefFaultMs = 30_000;

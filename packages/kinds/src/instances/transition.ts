@@ -3,16 +3,16 @@ import { conditionOf, type KubernetesObject, numberAt, textAt } from "@slipway/o
 
 export interface Transition {
   readonly definition: string;
-  /** `namespace/name`; absent if the definition or its rollout has changed. */
+  /** The instance, as `namespace/name`. It is absent if the definition or its rollout has changed. */
   readonly instance?: string | undefined;
   readonly state: "Ready" | "Reconciling" | "Stalled" | "Paused";
   readonly reason: string;
   readonly revision: string;
-  /** Of the Ready condition, in which secret values are masked. */
+  /** The message of the Ready condition, in which secret values are masked. */
   readonly message: string;
 }
 
-/** For an instance or a definition whose status the controller has written. Each wave of a rollout is a state of its own. */
+/** The change of state between two statuses of an instance or a definition. Each wave of a rollout is a state of its own. */
 export function findTransition(
   before: KubernetesObject,
   after: KubernetesObject,

@@ -23,7 +23,7 @@ export function setNameOf(definitionName: string): string {
   return `${name.slice(0, 44)}-${hash("sha256", definitionName).slice(0, 8)}`;
 }
 
-/** Writes as the set that `slipway apply` makes of the module, so that the two never conflict. */
+/** Applies a kind's objects as the set that `slipway apply` makes of the module, so that the two never conflict. */
 export async function publishKind({ definition, objects }: BuiltKind, client: KubeClient): Promise<void> {
   const name = setNameOf(definition.metadata.name ?? "");
   const fieldManager = fieldManagerOf({ name, namespace: "default" });

@@ -30,7 +30,10 @@ export function undeclaredKeys(config: JsonObject | undefined, kinds: readonly D
   return Object.keys(config ?? {}).filter((key) => !kinds.some((kind) => declares(kind, key)));
 }
 
-/** @throws {SlipwayError} `INVALID_KIND` if none of the kinds declares one of the keys. */
+/**
+ * Refuses the keys of a config that no kind declares.
+ * @throws {SlipwayError} `INVALID_KIND` if none of the kinds declares one of the keys.
+ */
 export function refuseUndeclared(
   config: JsonObject | undefined,
   kinds: readonly Declaring[],

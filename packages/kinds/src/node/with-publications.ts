@@ -24,7 +24,7 @@ export function withPublications(definitions: readonly KindDefinition[]): readon
   });
 }
 
-/** Covers what makes a revision, and so neither the source map nor the way in which the bundle is compressed. */
+/** A digest of what makes a revision, which is neither the source map nor the way in which the bundle is compressed. */
 function digestOf(definition: KindDefinition): string {
   const { bundle, config, readiness, holdsData } = definition.spec;
   const code = { bundle: digestOfCode(bundle), config, readiness, holdsData };

@@ -17,8 +17,7 @@ const writes = { approve: approveRollout, pause: pauseRollout, resume: resumeRol
 type Choice = Readonly<Record<"name" | "action" | "revision" | "stage" | "reason", string>>;
 
 /**
- * Acts on the whole release of a kind that is linked to others.
- *
+ * Approves, pauses, resumes or undoes a kind's rollout, or its whole release if the kind is linked to others.
  * @throws {SlipwayError} `USAGE` if the rollout has moved on, so that the action would mean something else.
  */
 export async function actOnRollout(
@@ -47,7 +46,7 @@ export async function actOnRollout(
   await act(name, scope, options);
 }
 
-/** The history names the instances that an undo moves. The undo itself can do without them, so it waits five seconds at most. */
+/** Lists the instances that an undo moves, for the history. The undo can do without them, so this waits five seconds at most. */
 async function tryToList(
   definition: KindDefinition,
   client: KubeClient,

@@ -14,14 +14,14 @@ import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 
 /** The writes that give one instance its objects. */
 export interface AdoptionSteps {
-  /** Its object is the instance as it will be stored. */
+  /** The instance as it will be stored, with the labels and the field manager of its children. */
   readonly parent: Parent;
   /** The instance to apply. Absent if the cluster has it as it is. */
   readonly manifest: KubernetesObject | undefined;
   readonly exists: boolean;
   /** The instance's generated Secret with only the passwords that it takes over. Absent if it has none. */
   readonly secret: KubernetesObject | undefined;
-  /** The keys among them whose source the user has named. */
+  /** The keys of `secret()` whose source the user has named. */
   readonly chosenKeys: readonly string[];
   /** The objects to hand over, and those that an interrupted run has left annotations on. */
   readonly objects: readonly KubernetesObject[];
@@ -32,7 +32,7 @@ const wakeAnnotation = "slipway/adopting-since";
 
 const POLL_MS = 250;
 
-/** Returns why it has failed, if it has. */
+/** Hands the objects over to their instances, and retires their Helm releases. Returns why that has failed, if it has. */
 export async function adoptInstances(
   adoptions: readonly AdoptionSteps[],
   helmReleases: readonly HelmRelease[],
@@ -92,7 +92,7 @@ export async function adoptInstances(
   return failure && `${failure.replace(/\.$/, "")}. ${remedy}`;
 }
 
-/** A report from before the adoption says nothing about it. */
+/** An instance's state as a text, by which a report from before the adoption is told from a new one. */
 function reportOf(instance: KubernetesObject): string {
   return JSON.stringify(stateOf(instance));
 }
@@ -101,14 +101,17 @@ function nameOf({ parent: { object } }: AdoptionSteps): string {
   return `${object.kind} ${formatKey(object.metadata)}`;
 }
 
-/** The controller acts as soon as the instance and all marks exist, so the passwords and the spec come first. */
+/**
+ * Writes an instance, and marks the objects that it is to take over. The controller acts as soon as the instance and
+ * all marks exist, so the passwords and the spec come first.
+ */
 async function begin(steps: AdoptionSteps, options: WaitOptions): Promise<KubernetesObject> {
   const { parent, manifest, exists, secret, chosenKeys, objects } = steps;
   const { client, signal, now } = options;
   if (secret !== undefined && hasSeeds(steps)) await saveSeeds(secret, chosenKeys, options);
   if (exists && manifest) await applyInstance(manifest, client, { signal });
   for (const object of objects) {
-    // Helm's annotations lead a repeated run to the release, so they must outlast the controller's first apply.
+    // Helm's annotations lead a repeated run to the Helm release, so they must outlast the controller's first apply.
     const helm = Object.entries(object.metadata.annotations ?? {}).filter(([name]) => name.startsWith("meta.helm.sh/"));
     const isChild = isManagedBy(parent, object);
     const mark = isChild ? {} : { [adoptionAnnotation]: adoptionMarkOf(parent.object, object) };

@@ -14,7 +14,10 @@ import { nextApproval } from "./next-approval.ts";
 import type { RolloutChange } from "./undo-and-resume.ts";
 import { originOf } from "./write-decision.ts";
 
-/** Has an entry for each revision that is covered. `stage` is the title of its stage that is approved, if one needed that. */
+/**
+ * Approves the next stage. The result has an entry for each revision that is covered. `stage` is the title of its stage
+ * that is approved, if one needed that.
+ */
 export async function approveKind(
   name: string,
   { revision, now, release }: Approval & CommandScope,
@@ -94,7 +97,7 @@ function isOpen(definition: KindDefinition): boolean {
   return !isLatestWithdrawn(definition) && (!isStable(definition) || statusOf(definition).rollout?.gate !== undefined);
 }
 
-/** Resolves to the kinds that are paused, the named one first. */
+/** Pauses a kind's rollout, or its whole release. Resolves to the kinds that are paused, the named one first. */
 export async function pauseKind(
   name: string,
   scope: CommandScope,

@@ -9,7 +9,10 @@ import { kindDefinitionCrdRef } from "../definition/kind-definition-crd.ts";
 
 const remedy = "Install it with: slipway install --kinds --image IMAGE, or run one here with: slipway controller";
 
-/** @throws {SlipwayError} `NO_CONTROLLER` if the cluster has never had one. */
+/**
+ * Checks that the cluster serves KindDefinitions.
+ * @throws {SlipwayError} `NO_CONTROLLER` if it has never had a controller.
+ */
 export async function assertKindsServed(client: KubeClient, signal: AbortSignal): Promise<void> {
   if ((await client.kinds({ signal })).some(({ group }) => group === kindDefinitionKind.group)) return;
   throw new SlipwayError(`this cluster cannot run kinds, because it lacks Slipway's controller. ${remedy}`, {
@@ -17,7 +20,10 @@ export async function assertKindsServed(client: KubeClient, signal: AbortSignal)
   });
 }
 
-/** @throws {SlipwayError} `NO_CONTROLLER` if the installation is too old for one of the definitions. */
+/**
+ * Checks that the cluster can store the formats of some definitions.
+ * @throws {SlipwayError} `NO_CONTROLLER` if the installation is too old for one of the definitions.
+ */
 export async function assertFormatsServed(
   definitions: readonly KindDefinition[],
   client: KubeClient,
@@ -45,7 +51,7 @@ export interface WaitOptions {
   readonly withoutController?: string;
 }
 
-/** More than two renewals of the Lease, and enough for a standby to take an expired one. */
+/** The time between two looks for a controller: more than two renewals of the Lease, and enough for a standby to take an expired one. */
 const LOOK_MS = 5_000;
 
 /** How long a controller that goes away during a wait may take to come back, for example with a new image. */
@@ -92,7 +98,7 @@ export async function whileControllerRuns<Result>(
   }
 }
 
-/** For a user who may not read the Lease, a controller counts as running. */
+/** Whether a controller holds the Lease. For a user who may not read that, the answer is yes. */
 export function isControllerRunning(client: KubeClient, now: Date, signal: AbortSignal): Promise<boolean> {
   return client.get({ ...leases, ...controllerLease }, { signal }).then(
     (lease) => hasLeader(lease, now),

@@ -57,7 +57,10 @@ export async function undoRollout(
   return { withdrawn: latest, restored };
 }
 
-/** @param running the instances that have a withdrawn revision, if they are known */
+/**
+ * The message of an undo in the kind's history.
+ * @param running the instances that have a withdrawn revision, if they are known
+ */
 function describeUndo(restored: string, running: readonly RolloutInstance[] | undefined): string {
   if (running?.length === 0) return "withdrawn, and no instance ran it";
   const [moved, idle] = [true, false].map((moves) => {

@@ -5,7 +5,7 @@ import { pause } from "@slipway/objects/cluster";
 import { controllerLease, controllerName } from "../definition/controller-objects.ts";
 import { kindUser } from "../definition/kind-definition.ts";
 
-/** Roles that were just created take a moment to apply. */
+/** The pauses between tries to act as the controller, because roles that were just created take a moment to apply. */
 const pausesMs = [100, 400, 1_500, 0] as const;
 
 /** Returns a client with only the rights of the controller's account, or `undefined` if the user may not act as it. */

@@ -7,11 +7,14 @@ import { retainsData } from "../record/retains-data.ts";
 
 interface Holder {
   readonly name: string;
-  /** Whether its data outlives the instance. It is `undefined` if the child, and so its marks, cannot be read. */
+  /** Whether the child's data outlives the instance. It is `undefined` if the child, and so its marks, cannot be read. */
   readonly stays: boolean | undefined;
 }
 
-/** Returns names such as `StatefulSet/db`, also from nested instances. A child that cannot be read is named if it may hold data. */
+/**
+ * Names the children with data, such as `StatefulSet/db`, also from nested instances. A child that cannot be read is
+ * named if it may hold data.
+ */
 export async function describeDataHolders(
   instance: KubernetesObject,
   client: Pick<KubeClient, "get">,

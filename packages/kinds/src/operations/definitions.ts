@@ -49,7 +49,7 @@ export function watchDefinition<Result>(
   );
 }
 
-/** Messages and names come from the cluster, and must not be able to control the terminal. */
+/** Makes one line without control characters of a text from the cluster, which must not be able to control the terminal. */
 export function printable(text: string): string {
   return text.replace(/\s*\n\s*/g, " ").replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, " ");
 }

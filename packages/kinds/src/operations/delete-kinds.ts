@@ -46,7 +46,7 @@ export async function prepareKindDeletion(
   };
 }
 
-/** Returns `undefined` if the user may not list them. */
+/** The keys of a kind's instances, or `undefined` if the user may not list them. */
 async function listInstances(
   definition: KindDefinition,
   client: KubeClient,

@@ -7,7 +7,7 @@ import { readMembers } from "./read-linked.ts";
 
 export interface FailedVerification {
   readonly instance: ObjectRef;
-  /** That of its action. */
+  /** The name of the verification's action, such as `verify.request`. */
   readonly name: string;
   readonly message: string;
   readonly hadFailedBefore: boolean;

@@ -7,20 +7,20 @@ import { linkedWith } from "../release/stored/links.ts";
 import { assertKindsServed } from "./await-controller.ts";
 import { printable } from "./definitions.ts";
 
-/** @param name the kind or its plural, with or without the group */
+/** Finds the definition that a user means by a kind or its plural, with or without the group. */
 export async function findDefinition(name: string, client: KubeClient, signal: AbortSignal): Promise<KindDefinition> {
   return (await findRelease(name, {}, client, signal)).definition;
 }
 
 /** What a command acts on. */
 export interface CommandScope {
-  /** Whether it is all revisions that went out with the kind's latest. @default false */
+  /** Whether the command acts on all revisions that went out with the kind's latest. @default false */
   readonly release?: boolean | undefined;
 }
 
 interface FoundRelease {
   readonly definition: KindDefinition;
-  /** In these two lists, each kind comes after those that it nests. */
+  /** The kinds that are linked to the definition by nesting. Here and in `release`, each comes after those that it nests. */
   readonly linked: readonly KindDefinition[];
   readonly release: readonly KindDefinition[];
 }

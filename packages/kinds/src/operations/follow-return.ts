@@ -14,8 +14,9 @@ import { readMembers, unlessUnreadable } from "./read-linked.ts";
 import { instanceKeyOf, watchUntil } from "./watch-until.ts";
 
 /**
- * A rollout does not wait for instances that a completed revision has broken, but those are what a rollback is for. Call this before
- * the rollback, and the function that it returns afterwards.
+ * Lets a rollback wait for the instances that return. A rollout does not wait for instances that a completed revision
+ * has broken, but those are what a rollback is for. Call this before the rollback, and the function that it returns
+ * afterwards.
  */
 export async function prepareReturn(
   compiled: readonly Compiled[],

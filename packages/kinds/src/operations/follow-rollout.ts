@@ -100,19 +100,19 @@ export async function followRollout(
   }
 }
 
-/** A user who may not list the stored revisions can know the same code by another name. */
+/** Whether two definitions have the same code and config. A user who may not list the stored revisions can know those by two names. */
 export function hasSameCode(a: KindDefinition["spec"], b: KindDefinition["spec"]): boolean {
   return ["bundle", "config", "readiness", "holdsData"].every((field) => jsonEquals(a[field], b[field]));
 }
 
-/** Each of the first ten waves is reported, and after that each tenth of the instances. */
+/** A text that changes whenever progress is worth a line: with each of the first ten waves, and then with each tenth of the instances. */
 function milestoneOf(waves: number, { updatedInstances = 0, instances = 1 }: DefinitionStatus): string {
   return waves <= 10 ? `${waves}` : `${Math.floor((10 * updatedInstances) / instances)}/10`;
 }
 
 const EXPLAIN_MS = 5_000;
 
-/** The controller reports nothing while it checks a revision. With fewer instances, a long silence has another cause. */
+/** From how many instances a silent controller is taken to be checking a revision. With fewer, a long silence has another cause. */
 const manyInstances = 100;
 
 /** Says why the first instance of a slow wave that is not ready waits, until the signal aborts. */

@@ -8,7 +8,7 @@ export const podRule: JsonObject = { apiGroups: [""], resources: ["pods"], verbs
 const workloads =
   /^(?:(?:daemonsets|deployments|replicasets|statefulsets)\.apps|(?:cron)?jobs\.batch|replicationcontrollers)$/;
 
-/** The role among `objects` of a kind that has workloads, unless it has the right. */
+/** The role among `objects` of a kind that has workloads, unless it may create pods already. */
 export function findRoleWithoutPodRight(
   { metadata, spec }: KindDefinition,
   objects: readonly JsonObject[],
@@ -20,7 +20,7 @@ export function findRoleWithoutPodRight(
   return role && gainedRights([role], [{ rules: [podRule] }]).length > 0 ? role : undefined;
 }
 
-/** A kind's objects, with the right if it has workloads and the publisher may grant it. */
+/** A kind's objects, with the right to create pods if it has workloads and the publisher may grant it. */
 export async function withPodRight(
   { definition, objects }: { readonly definition: KindDefinition; readonly objects: readonly KubernetesObject[] },
   publisher: KubeClient,

@@ -11,7 +11,7 @@ import { findRelease } from "./find-definition.ts";
 import { unlessUnreadable } from "./read-linked.ts";
 import { readStoredRevisions } from "./read-revisions.ts";
 
-/** Every kind, without the revisions that nothing uses. */
+/** The status of every kind, without the revisions that nothing uses. */
 export async function readKinds(client: KubeClient, signal: AbortSignal): Promise<readonly KindStatus[]> {
   await assertKindsServed(client, signal);
   const definitions = (await client.list(kindDefinitionKind, { signal })).items as readonly KindDefinition[];

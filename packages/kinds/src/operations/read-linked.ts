@@ -22,7 +22,7 @@ export async function readMembers(
   return kinds.toReversed().flatMap((kind) => forest.membersOf(kind));
 }
 
-/** A kind that is not served, or that the user may not list, has none. */
+/** Lists a kind's instances as a release sees them. A kind that is not served, or that the user may not list, has none. */
 export async function readInstances(
   definition: KindDefinition | undefined,
   client: Pick<KubeClient, "list">,
@@ -34,7 +34,7 @@ export async function readInstances(
   return listed?.items.map(rolloutInstanceOf) ?? [];
 }
 
-/** No command asks who manages the fields of the status. A list that is reduced is also read in pages. */
+/** Drops who manages the fields of an instance's status, which no command asks. A list that is reduced is also read in pages. */
 function reduce(instance: KubernetesObject): KubernetesObject {
   const managedFields = objectsAt(instance, "metadata", "managedFields").map((entry) =>
     entry.subresource === "status" ? { ...entry, fieldsV1: {} } : entry,

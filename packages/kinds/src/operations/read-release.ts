@@ -15,7 +15,7 @@ import { findRelease } from "./find-definition.ts";
 import { readServedInstances } from "./read-kinds.ts";
 import { unlessUnreadable } from "./read-linked.ts";
 
-/** @param name any kind of the release */
+/** Reads how the release of a kind stands. `name` may be any kind of that release. */
 export async function readRelease(
   name: string,
   client: KubeClient,

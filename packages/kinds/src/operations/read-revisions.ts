@@ -16,8 +16,7 @@ import type { Revision } from "../definition/revision.ts";
 
 /**
  * The revision of a definition's code. Its name leaves out the source map, which changes whenever a line moves, and the
- * way in which the bundle is compressed. Earlier releases hashed both, and a name that is in use or stored stays.
- *
+ * way in which the bundle is compressed. Early versions hashed both, and a name that is in use or stored stays.
  * @param present the definition in the cluster.
  * @param stored its ControllerRevisions
  */
@@ -63,14 +62,14 @@ export async function findRevision(
   return revisionOf(definition, present, stored);
 }
 
-/** Returns `undefined` for a revision that a newer controller has stored in another format. */
+/** Reads a stored revision. Returns `undefined` if a newer controller has stored it in another format. */
 export function readRevision(stored: KubernetesObject): Revision | undefined {
   const { format, ...code } = objectAt(stored, "data");
   if (!isKnownFormat(format)) return undefined;
   return { name: stored.metadata.name ?? "", code: code as KindCode, rights: declaredOf(stored)?.rights }; // as `saveRevision` writes it
 }
 
-/** As {@link storedRevisions}, from the cluster itself. */
+/** Lists the stored revisions of a definition from the cluster, the newest last. */
 export async function readStoredRevisions(
   definitionName: string,
   { client, signal }: Access,

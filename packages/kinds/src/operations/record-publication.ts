@@ -13,7 +13,7 @@ interface Publication {
   readonly replaced: KubernetesObject | undefined;
 }
 
-/** The controller writes the status several times just after a definition has changed. */
+/** How often the entry is tried. The controller writes the status several times just after a definition has changed. */
 const attempts = 10;
 
 /** Says in a kind's history who has published its new code, and from which commit. If that fails, the controller's entry stays without them. */

@@ -71,7 +71,7 @@ async function protect(client: KubeClient, onProgress: (line: string) => void, s
   }
 }
 
-/** Brings the objects of an earlier release up to date. Without the rights for that, the controller runs with them as they are. */
+/** Brings the objects of an earlier version up to date. Without the rights for that, the controller runs with them as they are. */
 async function upgrade(client: KubeClient, onProgress: (line: string) => void, signal: AbortSignal): Promise<void> {
   const crd = await client.get(kindDefinitionCrdRef, { signal });
   if (crd === undefined) return;

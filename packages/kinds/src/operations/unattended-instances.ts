@@ -6,7 +6,7 @@ import { crdLabel, servedBy } from "../definition/instance-crd.ts";
 import { kindDefinitionKind } from "../definition/kind-definition.ts";
 import { isControllerRunning } from "./await-controller.ts";
 
-/** Resolves to `undefined` if the object is no instance, or the controller looks after it. */
+/** Says why nothing acts on an instance. Resolves to `undefined` if the object is no instance, or the controller looks after it. */
 export async function explainUnattended(
   object: KubernetesObject,
   client: KubeClient,

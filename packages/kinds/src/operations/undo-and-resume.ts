@@ -24,7 +24,7 @@ import { findRevision } from "./read-revisions.ts";
 import { originOf } from "./write-decision.ts";
 
 export interface RolloutChange {
-  /** Of the definition. */
+  /** The name of the definition. */
   readonly name: string;
   readonly kind: string;
   /** The revision that was withdrawn, or whose rollout goes on. */
@@ -61,7 +61,10 @@ export interface UndoScope extends Pick<Undo, "spared"> {
   readonly linked: readonly KindDefinition[];
 }
 
-/** @throws {SlipwayError} `USAGE` if there is nothing to go back to, or only for half of a release. */
+/**
+ * Finds the kinds whose latest revisions an undo would withdraw.
+ * @throws {SlipwayError} `USAGE` if there is nothing to go back to, or only for half of a release.
+ */
 export async function findUndoScope(
   name: string,
   scope: CommandScope,
@@ -82,7 +85,7 @@ export async function findUndoScope(
   return { undone, linked, spared };
 }
 
-/** Code that waits for a dropped right is no revision yet, so an undo would withdraw the completed one before it. */
+/** Refuses an undo while new code waits for a dropped right. That code is no revision yet, so the completed one would be withdrawn. */
 async function assertAccepted(
   definition: KindDefinition,
   access: Pick<WaitOptions, "client" | "signal">,
@@ -118,7 +121,7 @@ export async function findUndoCommands(
   return [...new Set(targets)].map((target) => remedy("Undo", target));
 }
 
-/** Once another kind of a completed release has gone on, an undo would take back half of that release, from all tenants at once. */
+/** Refuses to undo a completed release once another of its kinds has gone on, which would take back half of it from all tenants at once. */
 function assertWhole(definition: KindDefinition, others: readonly KindDefinition[]): void {
   const revision = revisionNameOf(definition);
   const together = lastCompleted(definition) === revision ? firstReleaseOf(latestStatusOf(definition)) : undefined;

@@ -5,9 +5,9 @@ import { kindsNamespace } from "../definition/kind-definition.ts";
 import { finalizersOfRight, hasRightsFinalizer, serviceAccountKind } from "../definition/rights-finalizer.ts";
 
 /**
- * Lets go of the kinds' accounts, which would hold up the deletion of their namespace once the controller is uninstalled. The
- * roles stay held for the delete hooks, since the next controller can impersonate an account that is gone.
- *
+ * Removes the finalizer from the kinds' accounts, which would hold up the deletion of their namespace once the
+ * controller is uninstalled. The roles keep theirs for the delete hooks, since the next controller can impersonate an
+ * account that is gone.
  * @returns the names of their definitions
  */
 export async function unprotectAccounts(client: KubeClient, signal: AbortSignal): Promise<readonly string[]> {

@@ -8,14 +8,14 @@ import {
 import { abortScope, followObjects } from "@slipway/objects/cluster";
 import { formatKey } from "../definition/names.ts";
 
-/** `shop/web`, or `web` for a cluster-scoped object: how rollouts name instances. */
+/** The key by which rollouts name an instance: `shop/web`, or `web` if it is cluster-scoped. */
 export function instanceKeyOf({ metadata }: KubernetesObject): string {
   return formatKey(metadata);
 }
 
 /**
- * Calls `decide` with the selected objects, by {@link keyOf}, at first and after each change, until it returns a result.
- * A lost watch is reopened. Rejects if it is forbidden, or with the signal's reason.
+ * Calls `decide` with the selected objects, by {@link instanceKeyOf}, at first and after each change, until it returns
+ * a result. A lost watch is reopened. Rejects if it is forbidden, or with the signal's reason.
  */
 export async function watchUntil<Result>(
   client: KubeClient,

@@ -17,7 +17,7 @@ import type { WaitOptions } from "./await-controller.ts";
 export const fieldManager = "slipway-kinds";
 
 export interface DecisionOptions extends RequestOptions {
-  /** For the kind's history. @default the decision is not recorded */
+  /** Who has decided and when, for the kind's history. @default the decision is not recorded */
   readonly origin?: Origin | undefined;
 }
 
@@ -55,7 +55,7 @@ export function writeWithdrawn(
   return write({ [undoneAnnotation]: formatUndoneAnnotation(entry) }).catch(ifRefused(write));
 }
 
-/** A policy or the size of the definition may forbid the entry, and then the decision is tried alone. etcd's refusal of a size is a 500. */
+/** For `catch`: writes a decision without its entry, which a policy or the definition's size may forbid. etcd refuses a size with a 500. */
 function ifRefused(alone: () => Promise<KubernetesObject>): (error: unknown) => Promise<KubernetesObject> {
   return (error) =>
     [400, 403, 413, 422, 500].some((code) => hasStatusCode(error, code)) ? alone() : Promise.reject(error);

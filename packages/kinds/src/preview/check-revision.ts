@@ -11,7 +11,7 @@ import { previewInstances } from "./instances/preview-instances.ts";
 const patienceMs = { outage: 120_000, authorization: briefFaultMs } as const;
 
 export interface CheckContext {
-  /** Ends the check early. Its result is then never stored, because the definition has changed. */
+  /** Whether the definition has changed, which ends the check early. Its result is then never stored. */
   readonly isObsolete: () => boolean;
   readonly findNested: FindNested;
 }

@@ -1,10 +1,13 @@
-/** All instances share one `render`, whereas the line that a refusal offers is written from one instance's names. */
+/**
+ * Makes the lines of code that refusals offer suit all instances. Each is written from one instance's names, but all
+ * share one `render`.
+ */
 import { groupBy, remedy, splitRemedies } from "@slipway/objects/facts";
 import { parseKey } from "../definition/names.ts";
 import { matchName } from "../record/name-patterns.ts";
 import type { InstancePreview } from "./instances/preview.ts";
 
-/** More forms than these come from generated names. Each instance then keeps its own line. */
+/** The most forms of a line that are combined. More come from generated names, and each instance then keeps its own line. */
 const maxForms = 4;
 
 /** Gives the instances that are refused for the same cause the same lines of code, which suit all of them. */
@@ -30,7 +33,10 @@ export function withCommonRemedies<Preview extends InstancePreview>(previews: re
   });
 }
 
-/** An instance with one StatefulSet selects all of them, which would consent to too much in an instance with two. */
+/**
+ * Replaces a line that selects a whole kind by another instance's narrower one. It would consent to too much where
+ * there are two such children.
+ */
 function narrowed(line: string, others: readonly string[], message: string, instance: string): string {
   const [, kind, rest] = /^annotate\("(\w+)"(.*)/.exec(line) ?? [];
   if (kind === undefined) return line;
@@ -45,7 +51,7 @@ function narrowed(line: string, others: readonly string[], message: string, inst
   return (names.length > 0 && others.find(suits)) || line;
 }
 
-/** Returns `undefined` for commands, each of which is for one instance. */
+/** Joins lines of code into one remedy. Returns `undefined` for too many, and for commands, each of which is for one instance. */
 function combine(lines: readonly string[]): string | undefined {
   if (lines.length > maxForms || !lines.every((line) => /^(?:annotate|keepClaim)\(/.test(line))) return undefined;
   const parsed = lines.map((line) => {

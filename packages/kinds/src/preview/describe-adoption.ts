@@ -18,7 +18,10 @@ import type { PassPlan } from "../instances/plan/plan-pass.ts";
 import { adoptionAnnotation, asAdopted } from "../record/adoption-marks.ts";
 
 export interface AdoptedChild {
-  /** `change` and `unchanged` are for what is the instance's child already, and `delete` for what its new spec drops. */
+  /**
+   * What the adoption does to the object. `change` and `unchanged` are for what is the instance's child already, and
+   * `delete` for what its new spec drops.
+   */
   readonly action: "adopt" | "create" | "change" | "recreate" | "unchanged" | "blocked" | "delete";
   readonly ref: ObjectRef;
   readonly differences: readonly Difference[];
@@ -26,7 +29,7 @@ export interface AdoptedChild {
   readonly restarts: boolean;
   /** The fields of a Secret whose present values are replaced or removed. */
   readonly lostValues: readonly string[];
-  /** Whether it loses the mark by which a tool other than Helm was to keep it. */
+  /** Whether the object loses the mark by which a tool other than Helm was to keep it. */
   readonly losesKeepMark: boolean;
 }
 
@@ -61,7 +64,7 @@ export function describeAdoption(
   return [...wanted, ...going.map(({ ref }): AdoptedChild => ({ action: "delete", ref, ...nothing }))];
 }
 
-/** Leaves out the named members of `metadata`, also where a whole map of labels or annotations comes or goes. */
+/** Leaves out the named fields of `metadata`, also where a whole map of labels or annotations comes or goes. */
 function withoutOwn(difference: Difference, names: readonly string[]): readonly Difference[] {
   const { path } = difference;
   if (!/^metadata\b/.test(path)) return [difference];
@@ -73,7 +76,7 @@ function withoutOwn(difference: Difference, names: readonly string[]): readonly 
   return rest.length === 0 ? [] : [{ ...difference, [side]: Object.fromEntries(rest) }];
 }
 
-/** What a secret value replaces is taken for a secret too. */
+/** Masks the secrets in a difference. What a secret value replaces is taken for a secret too. */
 function mask(difference: Difference, secrets: SecretValues): Difference {
   const masked = secrets.maskDifference(difference);
   const isSecret = masked.change === "changed" && "after" in difference && !jsonEquals(masked.after, difference.after);

@@ -31,10 +31,10 @@ import { placeholderFor } from "../render/placeholder.ts";
 import type { Lookup } from "../render/renderer.ts";
 
 export interface LiveInstance {
-  /** The one that is to be rendered. */
+  /** The definition that is to be rendered. */
   readonly definition: KindDefinition;
   readonly instance: KubernetesObject;
-  /** Its children. In these and in what `read` finds, Secrets have placeholders for values. */
+  /** The instance's children. In these and in what `read` finds, Secrets have placeholders for values. */
   readonly observed: readonly KubernetesObject[];
   /** The config with which the kind was published. */
   readonly config: JsonObject | undefined;
@@ -53,7 +53,9 @@ export interface LiveInstance {
 }
 
 /**
- * @param source the definition that is to be rendered, which says what may be read; or the kind's name, for the code in the cluster
+ * Reads an instance with its children and its kind's config.
+ * @param source the definition that is to be rendered, which says what may be read; or the kind's name, for the code in
+ *   the cluster
  * @throws {SlipwayError} `USAGE` if the cluster has no such kind or instance.
  */
 export async function readLiveInstance(
@@ -126,7 +128,7 @@ async function withCodeOf(
   return { ...definition, spec: { ...settings, ...objectAt(stored, "data") } };
 }
 
-/** kubectl's annotation repeats a Secret's values. */
+/** Replaces a Secret's values by placeholders, and drops kubectl's annotation, which repeats them. */
 function withPlaceholders(object: KubernetesObject): KubernetesObject {
   const { managedFields: _, ...metadata } = object.metadata;
   if (!isSecret(object)) return { ...object, metadata };

@@ -50,15 +50,15 @@ interface PreviewOptions {
   readonly client: KubeClient;
   readonly renderer: Renderer;
   readonly signal: AbortSignal;
-  /** For instances that name none. */
+  /** The namespace of the instances that name none. */
   readonly namespace: string;
-  /** A source without a namespace is in that of the instance. */
+  /** The passwords that the user has chosen. A source without a namespace is in that of the instance. */
   readonly seeds: readonly (Omit<SeedSource, "namespace"> & { readonly namespace?: string | undefined })[];
-  /** For such sources of a cluster-scoped instance. It is the user's own choice, and never a default. */
+  /** The namespace of seeds that name none, for a cluster-scoped instance. It is the user's own choice, and never a default. */
   readonly seedNamespace?: string | undefined;
 }
 
-/** Only `steps` holds secret values. */
+/** What an adoption would do for one instance. Only `steps` holds secret values. */
 interface InstanceAdoption {
   readonly steps: AdoptionSteps;
   readonly children: readonly AdoptedChild[];
@@ -78,7 +78,10 @@ export interface AdoptionPreview extends FormerOwners {
   readonly instances: readonly InstanceAdoption[];
 }
 
-/** @throws {SlipwayError} `USAGE` if a manifest is no instance of a published kind, or a seed cannot be used. */
+/**
+ * Previews the adoption for each instance, and finds the former owners of its objects.
+ * @throws {SlipwayError} `USAGE` if a manifest is no instance of a published kind, or a seed cannot be used.
+ */
 export async function previewAdoption(
   manifests: readonly KubernetesObject[],
   options: PreviewOptions,
@@ -164,7 +167,7 @@ async function previewInstance(given: KubernetesObject, options: PreviewOptions)
   };
 }
 
-/** Without what the server has added, so that the output of `kubectl get` can be given too. */
+/** An instance without what the server has added, so that the output of `kubectl get` can be given too. */
 function toManifest(given: KubernetesObject, { spec }: KindDefinition, home: string): KubernetesObject {
   const { status: _, metadata, ...rest } = given;
   const { name, labels, annotations, namespace = home } = metadata;
@@ -182,7 +185,7 @@ function contentOf({
   return { spec, labels, annotations: others };
 }
 
-/** A new instance runs the last completed revision, which may not be the definition's own code. */
+/** The revision that an instance will run. A new one gets the last completed revision, which may not be the definition's own code. */
 async function revisionToRun(
   instance: KubernetesObject,
   definition: KindDefinition,
@@ -196,7 +199,7 @@ async function revisionToRun(
   return stored ? readRevision(stored) : undefined;
 }
 
-/** The caller may have no right to watch every namespace. The plan reads what the watches then lack. */
+/** Opens a kind for the preview. The caller may have no right to watch every namespace. The plan reads what the watches then lack. */
 async function watchKind(
   definition: KindDefinition,
   { client, renderer, signal }: PreviewOptions,

@@ -24,7 +24,7 @@ export interface EditPreview {
 
 type Update = Extract<Change, { readonly action: "change" | "adopt" }>;
 
-/** An edit that cannot be previewed is named with the reason, and is no error. */
+/** Previews the edited instances of a set's plan. An edit that cannot be previewed is named with the reason, and is no error. */
 export async function previewEdits(
   plan: Plan,
   cluster: KubeClient,
@@ -79,7 +79,7 @@ async function previewEdit(change: Update, access: Access): Promise<readonly Ins
   return [{ instance: formatKey(live.metadata), changes: [], consequences }];
 }
 
-/** Resolves to a text if the preview cannot be made here. */
+/** Previews an edited instance, or resolves to a text that says why that cannot be done here. */
 async function render(change: Update, live: KubernetesObject, access: Access): Promise<InstancePreview | string> {
   const { client, published, reader, manager, signal } = access;
   const opened = await published.find(change.target.ref);

@@ -14,7 +14,7 @@ import { isPaused } from "../release/stored/instance.ts";
 import { type ChildChange, maskNames } from "./instances/describe-plan.ts";
 import { type Follower, findLookupFollowers, isConfig, type PlanAccess } from "./preview-lookups.ts";
 
-/** Kinds whose instances the caller may not list are left out. */
+/** The workloads that restart, by the changed Secret or ConfigMap. Kinds whose instances the caller may not list are left out. */
 export async function findFollowers(
   changes: readonly ChildChange[],
   access: PlanAccess,
@@ -67,7 +67,7 @@ function mayFollow({ spec: { creates, reads = [], fixedReads = [] } }: KindDefin
   );
 }
 
-/** An instance's own preview covers the sources that are its children. */
+/** An instance's workloads that follow a Secret or ConfigMap of others. Its own preview covers the sources that are its children. */
 function followersIn(instance: KubernetesObject): readonly Follower[] {
   const children = isPaused(instance) ? [] : recordedChildren(instance);
   const own = new Set(children.map((child) => formatObjectKey(refOfChild(child))));
@@ -80,7 +80,7 @@ function followersIn(instance: KubernetesObject): readonly Follower[] {
   );
 }
 
-/** Pods that could not start without what has gone are not restarted. */
+/** Whether a change of a source restarts the pods that read it. It does not if they could not start without what has gone. */
 function isFelt(change: ChildChange, { isOptional, required, reads }: ConfigSource): boolean {
   if (change.action === "delete") return isOptional;
   if (change.differences.length === 0) return true;

@@ -47,7 +47,7 @@ export async function previewsForReader<Preview extends InstancePreview>(
 
 function withMaskedNames<Preview extends InstancePreview>(preview: Preview): Preview {
   const { maskedNames = [], ...rest } = preview;
-  if (maskedNames.length === 0) return rest as Preview; // the member is optional
+  if (maskedNames.length === 0) return rest as Preview; // the field is optional
   // One name may be a part of another, which has a second secret.
   const names = maskedNames.toSorted(([a], [b]) => b.length - a.length);
   const mask = (text: string): string => names.reduce((all, [name, shown]) => all.replaceAll(name, shown), text);

@@ -1,4 +1,4 @@
-/** An instance that looks up a relative's Secret or ConfigMap renders again when that changes, which may restart its pods. */
+/** Finds the pods that restart because their instance looks up a relative's Secret or ConfigMap, and renders again when that changes. */
 import { controllerOf } from "@slipway/controller";
 import { mapBounded, type Reader, refOfChild } from "@slipway/deploy/engine";
 import {
@@ -26,7 +26,7 @@ export interface Follower {
   readonly instance: ObjectRef;
   readonly workload: ObjectRef;
   readonly source: ObjectKey;
-  /** Has the workload's name if that holds a secret. @default none */
+  /** The workload's name and its masked form, if it holds a secret. @default none */
   readonly maskedNames?: InstancePreview["maskedNames"];
 }
 
@@ -36,7 +36,7 @@ export interface PlanningClient extends KubeClient {
 }
 
 export interface PlanAccess {
-  /** The one that the previews have used. */
+  /** The client that the previews have used. */
   readonly client: PlanningClient;
   readonly reader: Reader;
   readonly renderer: Renderer;

@@ -34,7 +34,10 @@ interface Access {
   readonly signal: AbortSignal;
 }
 
-/** @throws if a right is missing, or a request fails */
+/**
+ * Tells the listener what an undo would do to each instance, and what it would not take back.
+ * @throws if a right is missing, or a request fails
+ */
 export async function previewUndo(
   { undone, linked }: UndoScope,
   access: Access,
@@ -80,7 +83,7 @@ export async function previewUndo(
 const keptData = "it keeps its children as they are, because the earlier code would unmount a claim";
 const stalledTree = "the earlier code would stall its tree, which stays as it is until slipway rollback or a fix";
 
-/** An instance that would lose a claim stays by itself. */
+/** Whether a failed return keeps the whole tree as it is. An instance that would lose a claim stays by itself. */
 function stalls({ failure, consequences = [] }: InstancePreview): boolean {
   return failure !== undefined && !consequences.some(({ isRefused }) => isRefused);
 }
@@ -109,7 +112,7 @@ async function findSchemaChanges(
   return describeSchemaChanges("spec", convertSchema(schemas.spec, "spec").schema, definition.spec.schema.spec);
 }
 
-/** Admission gives an object the default class when it is created, and never again. */
+/** Names the children that an undo leaves without a class. Admission gives the default one only when an object is created. */
 function findLostDefaults({ changes }: InstancePreview): readonly string[] {
   return changes.flatMap(({ action, ref, differences }) =>
     differences

@@ -94,7 +94,7 @@ export class PublishedKinds implements AsyncDisposable {
   }
 }
 
-/** @param present the definition that the cluster has */
+/** The state that a kind will have once `definition` has replaced `present`, the one in the cluster. */
 export function stateAfterPublishing(
   definition: KindDefinition,
   present: KubernetesObject | undefined,

@@ -33,26 +33,29 @@ import { storedHooksOf } from "./stored-hooks.ts";
 export const actionRecordAnnotation = "slipway/action-record";
 
 export interface RecordedRun extends ActionRun {
-  /** A hash of its request. */
+  /** A hash of the run's request. */
   readonly id: string;
-  /** While it runs: the keys of the objects that have yet to succeed, in their order. */
+  /** The keys of a running action's objects that have yet to succeed, in their order. */
   readonly steps?: readonly string[] | undefined;
-  /** Whether the first of those has been started, so that it is not created again. */
+  /** Whether the first of the `steps` has been started, so that it is not created again. */
   readonly isStarted?: boolean | undefined;
-  /** Whether that object has a name of its own, because an earlier run's is kept. */
+  /** Whether the present step's object has a name of its own, because an earlier run's is kept. */
   readonly isRenamed?: boolean | undefined;
 }
 
 export interface ActionRecord {
-  /** Grows with each change. It is 0 if there has been no request. */
+  /** A number that grows with each change of the record. It is 0 if there has been no request. */
   readonly serial: number;
   readonly runs: readonly RecordedRun[];
-  /** The ids of past requests of each form. They are apart, so that no number of commands displaces what Git may bring back. */
+  /**
+   * The ids of past requests from manifests, and in `sent` from commands. They are apart, so that no number of commands
+   * displaces what Git may bring back.
+   */
   readonly written: readonly string[];
   readonly sent: readonly string[];
 }
 
-/** Requests beyond `open` stay in their annotations until there is room. */
+/** How many runs and ids a record keeps. Requests beyond `open` stay in their annotations until there is room. */
 const limits = { open: 10, ended: 10, actions: 20, written: 200, sent: 50 } as const;
 
 const inherited = "the instance was created or restored with this request, so it may have run before";
@@ -61,7 +64,7 @@ export function idOfRequest({ annotation, action, request }: ActionRequest): str
   return hashOf(annotation, action, request).slice(0, 10);
 }
 
-/** The stored record with the requests that have come since. It is `undefined` if a later release has written it. */
+/** The stored record with the requests that have come since. It is `undefined` if a later version has written it. */
 export function actionRecordOf(instance: KubernetesObject): ActionRecord | undefined {
   const found = [
     jsonAnnotationOf(instance, actionRecordAnnotation),
@@ -89,7 +92,7 @@ export function runningActionOf(instance: KubernetesObject): RecordedRun | undef
   return actionRecordOf(instance)?.runs.find(({ state, action }) => state === "Running" && !isVerification(action));
 }
 
-/** Begins the `request` of a run that a release has asked for. */
+/** The prefix of the `request` of a run that a release has asked for. */
 export const releasePrefix = "release: ";
 
 export function isOfRelease({ action, request }: ActionRun): boolean {
@@ -195,13 +198,13 @@ export function formatActions(record: ActionRecord, { metadata: { uid } }: Kuber
   return JSON.stringify({ format: actionsFormat, uid, ...content });
 }
 
-/** The copy that the status has. Only what is in there survives `kubectl replace`. */
+/** The copy of the record that the status has. Only what is in there survives `kubectl replace`. */
 export function reportedRecordOf(instance: KubernetesObject): ActionRecord {
   const stored = memberAt(instance, "status", "reconciled", "actions");
   return recordIn(isJsonObject(stored) && stored.uid === instance.metadata.uid ? stored : {});
 }
 
-/** A tenant can write the annotation, so each member is checked. */
+/** Reads a stored record. A tenant can write the annotation, so each field is checked. */
 function recordIn(stored: JsonObject): ActionRecord {
   return {
     serial: numberAt(stored, "serial") ?? 0,

@@ -5,9 +5,9 @@ import { lastingPartOf } from "./child-fields.ts";
 
 /** Why a child must not be deleted. */
 export interface FoundData {
-  /** For people: `it owns the claim shop-1`. */
+  /** The reason in words for people: `it owns the claim shop-1`. */
   readonly fact: string;
-  /** `false` if something that would tell cannot be read. */
+  /** Whether the child is known to hold data. It is `false` if something that would tell cannot be read. */
   readonly isCertain: boolean;
 }
 

@@ -7,11 +7,11 @@ import { type KubernetesObject, objectsAt } from "@slipway/objects";
 export type DeclaredHook = {
   readonly kind: string;
   readonly name: string;
-  /** Present if it is not that of the instance. */
+  /** The hook's namespace, if it is not that of the instance. */
   readonly namespace?: string | undefined;
   readonly events: readonly string[];
   readonly actions: readonly string[];
-  /** A hash of all but its metadata. */
+  /** A hash of the hook's object without its metadata. */
   readonly form: string;
 };
 

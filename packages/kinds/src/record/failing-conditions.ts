@@ -9,9 +9,9 @@ export function failingConditionsOf(instance: KubernetesObject): readonly Stored
 
 export interface Regression {
   readonly message: string;
-  /** In milliseconds since 1970. */
+  /** When the condition began to fail, in milliseconds since 1970. */
   readonly sinceMs: number;
-  /** Whether it has lasted past the kind's deadline. */
+  /** Whether the failure has lasted past the kind's deadline. */
   readonly isOverdue: boolean;
 }
 

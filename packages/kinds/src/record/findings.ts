@@ -1,7 +1,10 @@
 /** What the steps of a pass can find. `instances/status/wording.ts` has a row for each reason. */
 import type { ObjectRef } from "@slipway/objects";
 
-/** Facts are texts. Only `message` and `hooks` may quote a render or the values of objects, and they are always masked. */
+/**
+ * A finding with its facts, which are texts. Only `message` and `hooks` may quote a render or the values of objects,
+ * and they are always masked.
+ */
 type Found<Reason, Fact extends string = never> = { readonly reason: Reason } & Readonly<Record<Fact, string>>;
 type About<Reason, Fact extends string = never> = Found<Reason, Fact> & { readonly child: ObjectRef };
 
@@ -48,11 +51,11 @@ export type Findings = readonly Finding[];
 
 interface Circumstances {
   readonly child?: ObjectRef | undefined;
-  /** The nested instance that has found it. */
+  /** The nested instance that the finding comes from. */
   readonly from?: ObjectRef | undefined;
   /**
-   * Present if the cause of a stall may pass by itself. `swap`: a quota is full, and a child was just deleted. `handover`: an
-   * instance above this one still has a child of the same name.
+   * The cause of a stall, if it may pass by itself. `swap`: a quota is full, and a child was just deleted. `handover`:
+   * an instance above this one still has a child of the same name.
    */
   readonly fault?: "outage" | "authorization" | "quota" | "swap" | "handover" | undefined;
   /** When to look again at the latest, in milliseconds from now. */

@@ -19,11 +19,11 @@ export const justGranted = "new";
 export type InstanceName = Readonly<Record<"definition" | "namespace" | "name", string>>;
 
 export interface Grantee extends InstanceName {
-  /** Those that have the value, or are about to. Each is listed before it is written. */
+  /** The children that have the value, or are about to. Each is listed before it is written. */
   readonly children: readonly ObjectRef[];
-  /** Whether it was using another's value before that was marked. */
+  /** Whether the instance was using another's value before that was marked. */
   readonly isDuplicate?: true | undefined;
-  /** Whether only a revision that it does not run yet marks the value. */
+  /** Whether only a revision that the instance does not run yet marks the value. */
   readonly isReserved?: true | undefined;
   /** The grant's uid when the instance was last seen. If it differs, the grant is restored and the instance may still come. */
   readonly seenIn?: string | undefined;
@@ -31,7 +31,10 @@ export interface Grantee extends InstanceName {
 
 export interface Grant {
   readonly value: string;
-  /** The first has asked first, and the others are its relatives or duplicates. A grant that cannot be read has none. */
+  /**
+   * The instances that may use the value. The first has asked first, and the others are its relatives or duplicates. A
+   * grant that cannot be read has none.
+   */
   readonly grantees: readonly Grantee[];
   readonly metadata: KubernetesObject["metadata"];
 }

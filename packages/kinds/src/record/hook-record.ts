@@ -18,7 +18,11 @@ export interface HookRecord {
   readonly phase: Readonly<HookPhase>;
   /** The number of upgrades so far. */
   readonly run: number;
-  /** The parent's when it began to owe hooks. The hashes here cover owner references, and must outlast a new version. @default the present one */
+  /**
+   * The parent's `apiVersion` when it began to owe hooks. The hashes here cover owner references, and must outlast a
+   * new version.
+   * @default the present one
+   */
   readonly apiVersion?: string | undefined;
   /** The ids of the hooks that have succeeded or were skipped. */
   readonly done: readonly string[];
@@ -30,13 +34,14 @@ export interface HookRecord {
   readonly settings?: string | undefined;
   /** For a kind with `scale`: a hash of each hook in `input`. */
   readonly forms?: readonly string[] | undefined;
-  /** Present if the last upgrade was only a change of scale: the `forms` that it has not changed, whose hooks do not run. */
+  /** After an upgrade that was only a change of scale: the `forms` that it has not changed, whose hooks do not run. */
   readonly exempt?: readonly string[] | undefined;
   /** Hashes of the children whose `pre-` hooks have succeeded. These are repaired while the others wait for later hooks. */
   readonly released?: readonly string[] | undefined;
   /**
-   * Present if the children come from an adoption or a restore. They are settling until they have been ready once.
-   * `skippedInRun` is the `run` in which a copy without any child or claim has skipped its install hooks, until a user decides.
+   * Says that the children come from an adoption or a restore. They are settling until they have been ready once.
+   * `skippedInRun` is the `run` in which a copy without any child or claim has skipped its install hooks, until a user
+   * decides.
    */
   readonly inherited?: { readonly isSettling: boolean; readonly skippedInRun?: number | undefined } | undefined;
   /** The failure of a hook whose object its delete policy removes. */
@@ -62,7 +67,7 @@ export function phaseOwing(events: readonly HookEvent[], taken?: readonly string
 export interface HookFacts extends Pick<HookRecord, "settings" | "forms"> {
   /** Whether only the field that `scale` names has changed. An autoscaler does that often, and needs no migration. */
   readonly isScaleOnly?: boolean | undefined;
-  /** `undefined` if the input is only a part of the children. */
+  /** A hash of the children and the upgrade hooks, or `undefined` if the render has only a part of them. */
   readonly input: string | undefined;
   readonly revision?: string | undefined;
   /** Whether the parent's spec or code has changed since the previous pass. */
@@ -72,7 +77,7 @@ export interface HookFacts extends Pick<HookRecord, "settings" | "forms"> {
   /** Whether the pass creates a child, or changes more than the metadata of one. */
   readonly changesChildren: boolean;
   readonly childUids: readonly string[];
-  /** Those of others' objects that have the names of children. */
+  /** The uids of others' objects that have the names of children. */
   readonly foreignUids: readonly string[];
 }
 
@@ -104,7 +109,7 @@ export function foreignUidsIn({ phase }: HookRecord): readonly string[] {
   return (phase.is === "installing" && phase.taken) || [];
 }
 
-/** An upgrade that is under way keeps its `run`, so that what has succeeded in it stays done. */
+/** The record after a change of scale. An upgrade that is under way keeps its `run`, so that what has succeeded in it stays done. */
 function scaled(before: HookRecord, next: HookRecord): HookRecord {
   const same = next.forms?.filter((form) => before.forms?.includes(form)) ?? [];
   if (same.length === next.forms?.length) return next;

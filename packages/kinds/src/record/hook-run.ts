@@ -7,9 +7,9 @@ import { isHookEvent } from "@slipway/objects/facts";
 
 export interface HookRun {
   readonly event: HookEvent | "action";
-  /** Stays the same for as long as one success is enough. */
+  /** The id of the run, which stays the same for as long as one success is enough. */
   readonly id: string;
-  /** Changes with anything that may mend a failure: the children, or a hook of the same event. */
+  /** A hash that changes with anything that may fix a failure: the children, or a hook of the same event. */
   readonly attempt: string;
 }
 
@@ -20,7 +20,7 @@ export function formatRun({ event, id, attempt }: HookRun, { object }: Parent): 
   return [event, id, attempt, object.metadata.uid].join(" ");
 }
 
-/** Returns `undefined` for a child, and for a hook of an earlier parent of the same name. */
+/** The run that has created an object. It is `undefined` for a child, and for a hook of an earlier parent of the same name. */
 export function runOf({ metadata }: KubernetesObject, parent: KubernetesObject): HookRun | undefined {
   const [event, id = "", attempt = "", uid] = metadata.annotations?.[runAnnotation]?.split(" ") ?? [];
   return (isHookEvent(event) || event === "action") && uid === parent.metadata.uid ? { event, id, attempt } : undefined;

@@ -10,7 +10,7 @@ export const recordAnnotation = "slipway/record";
 const instanceRecordFormat = 1;
 
 export interface InstanceRecord {
-  /** Of the instance for which it was written. */
+  /** The uid of the instance for which the record was written. */
   readonly uid: string;
   readonly namespace: string;
   readonly name: string;
@@ -20,14 +20,14 @@ export interface InstanceRecord {
 export interface RecordedChild extends JsonObject {
   readonly apiVersion: string;
   readonly kind: string;
-  /** @default that of the instance */
+  /** The child's namespace. @default that of the instance */
   readonly namespace?: string | undefined;
   readonly name: string;
   /** For a Job that has completed, a hash of its spec. */
   readonly completedSpec?: string | undefined;
-  /** Present if it was known to hold data. */
+  /** Whether the child was known to hold data. */
   readonly holdsData?: true | undefined;
-  /** The most that its operator had said about it. */
+  /** The most that the child's operator had said about it. */
   readonly reported?: "readiness" | "status" | undefined;
   readonly nested?: NestedRecord | undefined;
 }
@@ -35,14 +35,14 @@ export interface RecordedChild extends JsonObject {
 /** What an outer instance keeps of a nested one, in case that is created anew before its backup arrives. */
 export interface NestedRecord extends JsonObject {
   readonly children: readonly RecordedChild[];
-  /** The values of its annotations for the hook record and for the generated Secret. */
+  /** The values of the nested instance's annotations for the hook record and for the generated Secret. */
   readonly hooks?: string | undefined;
   readonly secret?: string | undefined;
-  /** The value of its annotation for the grants that it awaits. */
+  /** The value of the nested instance's annotation for the grants that it awaits. */
   readonly awaited?: string | undefined;
 }
 
-/** Bounds the work for a forged record. */
+/** How deep nested records are read, which bounds the work for a forged one. */
 const maxDepth = 8;
 
 /** The record that an instance has brought from a backup: it was written for another object of the same name. */

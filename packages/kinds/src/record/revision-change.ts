@@ -14,6 +14,7 @@ import { hashOf } from "../definition/hash.ts";
 
 export interface RevisionChange extends JsonObject {
   /**
+   * What the change of revision has done to the instance.
    * - `Changed`: the instance was ready, and the revision has changed its children.
    * - `Unchanged`: it was ready, and its children have stayed as they were.
    * - `WasNotReady`: it was not ready, for a reason of its own.
@@ -36,7 +37,7 @@ export interface RevisionChange extends JsonObject {
 export interface TreeNote extends JsonObject {
   /** How the tree was when its turn began. It is `Broken` if a revision was to blame, and otherwise `Down`. */
   readonly was?: "Ready" | "Down" | "Broken" | undefined;
-  /** The uid and the generation of the outermost ancestor at that time. */
+  /** The uid and the generation of the outermost ancestor when the tree's turn began. */
   readonly root?: string | undefined;
   /** How many of the nearest ancestors have to stay ready. The others were down already. @default all */
   readonly judges?: number | undefined;
@@ -45,7 +46,7 @@ export interface TreeNote extends JsonObject {
   /** With `Broken`: the stable revision, and since when the root had been down, in milliseconds since 1970. */
   readonly stable?: string | undefined;
   readonly downSinceMs?: number | undefined;
-  /** The revisions that the tree took in that turn, by the names of their definitions. */
+  /** The revisions that the tree took in its turn, by the names of their definitions. */
   readonly target?: Readonly<Record<string, string>> | undefined;
   /** When the instance took the revision. */
   readonly movedAt?: string | undefined;
@@ -53,7 +54,10 @@ export interface TreeNote extends JsonObject {
   readonly isRestored?: boolean | undefined;
 }
 
-/** Takes an edit into account before the controller has reported on it. An edit clears no instance that is down already. */
+/**
+ * An instance's last change of revision, with an edit that the controller has yet to report on. An edit clears no
+ * instance that is down already.
+ */
 export function revisionChangeOf(instance: KubernetesObject): RevisionChange | undefined {
   const ready = conditionOf(instance, "Ready");
   const isEdited = ready !== undefined && ready.observedGeneration !== instance.metadata.generation;
@@ -68,7 +72,10 @@ export function specHashOf(instance: KubernetesObject, replicasPath: string): st
   return hashOf(formatJson(sortMembers(rest)));
 }
 
-/** Scaling does not always leave an entry in `managedFields`, but it takes the field from those who have edited it. */
+/**
+ * Whether an instance's only edit was through `scale`. Scaling does not always leave an entry in `managedFields`, but
+ * it takes the field from those who have edited it.
+ */
 function isOnlyScaled(instance: KubernetesObject, change: RevisionChange | undefined): boolean {
   if (change?.replicasPath === undefined || change.specHash !== specHashOf(instance, change.replicasPath)) return false;
   const [, ...field] = change.replicasPath.split(".").map((name) => `f:${name}`);

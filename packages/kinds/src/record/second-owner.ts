@@ -25,12 +25,12 @@ function managerOf({ uid }: OwnerReference, live: KubernetesObject): string | un
   )?.manager;
 }
 
-/** Goes by name, because the CRD has another uid in each cluster. */
+/** Whether an owner is the CRD of the kind that has made an object. It goes by name, because the CRD has another uid in each cluster. */
 function isCrdOfKind({ kind, name }: OwnerReference, { metadata }: KubernetesObject): boolean {
   return kind === "CustomResourceDefinition" && hashOf(name) === metadata.labels?.[kindLabel];
 }
 
-/** A child that has moved to an instance of another kind may still name the CRD of its former one. */
+/** Whether an owner is the second one. A child that has moved to an instance of another kind may still name the CRD of its former one. */
 export function isSecondOwner(owner: OwnerReference, live: KubernetesObject): boolean {
   return (
     isCrdOfKind(owner, live) || (owner.kind === "CustomResourceDefinition" && managerOf(owner, live) !== undefined)

@@ -14,13 +14,17 @@ export const hookRecordAnnotation = "slipway/hook-record";
 const format = 1;
 
 export interface StoredHooks {
-  /** Grows with each write. It is 0 if nothing was written for this instance. */
+  /** A number that grows with each write. It is 0 if nothing was written for this instance. */
   readonly serial: number;
-  /** `undefined` for a new instance. */
+  /** The record, or `undefined` for a new instance. */
   readonly record: HookRecord | undefined;
 }
 
-/** @throws {SlipwayError} `DATA_FORMAT_TOO_NEW` */
+/**
+ * Reads an instance's hook record from its annotation or its status, whichever is newer, or from what a restore has
+ * brought.
+ * @throws {SlipwayError} `DATA_FORMAT_TOO_NEW`
+ */
 export function storedHooksOf(instance: KubernetesObject): StoredHooks {
   const { uid, name, annotations } = instance.metadata;
   const serialOf = (stored: JsonObject): number => numberAt(stored, "serial") ?? 0;
@@ -43,7 +47,7 @@ function restorablePartOf(stored: JsonObject): JsonObject {
   return { run, owed, done: owed.length > 0 ? done : [], onDelete, revision, skippedInRun };
 }
 
-/** An instance's annotation, without what a restore would not use. */
+/** An instance's stored hook record, without what a restore would not use. */
 export function hooksForBackup(instance: KubernetesObject): string | undefined {
   const stored = jsonAnnotationOf(instance, hookRecordAnnotation);
   return stored?.format === format

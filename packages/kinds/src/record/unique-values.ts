@@ -6,7 +6,10 @@ export const uniqueAnnotation = "slipway/unique";
 
 const format = 1;
 
-/** A note that the render has set by itself is dropped, because it may come from a tenant's spec. */
+/**
+ * Notes a child's unique values in its annotation. A note that the render has set by itself is dropped, because it may
+ * come from a tenant's spec.
+ */
 export function withUniqueValues(child: JsonObject, values: readonly string[] = []): JsonObject {
   const metadata = objectAt(child, "metadata");
   const { [uniqueAnnotation]: given, ...others } = objectAt(metadata, "annotations");
@@ -16,7 +19,7 @@ export function withUniqueValues(child: JsonObject, values: readonly string[] = 
   return { ...child, metadata: { ...metadata, annotations } };
 }
 
-/** A tenant can write the note of a live child, so that one never grants a value. */
+/** The unique values that a child's annotation lists. A tenant can write that of a live child, so it never grants a value. */
 export function uniqueValuesOf(child: KubernetesObject): readonly string[] {
   if (child.metadata.annotations?.[uniqueAnnotation] === undefined) return [];
   const note = jsonAnnotationOf(child, uniqueAnnotation);
@@ -28,7 +31,7 @@ function split(value: string): { readonly key: string; readonly text: string } {
   return { key: value.slice(0, at), text: value.slice(at + 1) };
 }
 
-/** `the host "shop.example"` */
+/** A unique value in words: `the host "shop.example"`. */
 export function describeValue(value: string): string {
   const { key, text } = split(value);
   return `the ${key} "${text}"`;

@@ -9,33 +9,33 @@ import { hashOf } from "../definition/hash.ts";
 export type Subject = {
   /** The revisions that the tree runs, sorted and separated by commas. */
   readonly revisions: string;
-  /** The uid and the generation of its root. */
+  /** The uid and the generation of the tree's root. */
   readonly spec: string;
-  /** Before a move: the revisions that it is about to take. */
+  /** Before a move: the revisions that the tree is about to take. */
   readonly target?: readonly string[] | undefined;
-  /** After a move: whether a tenant has edited it since. */
+  /** After a move: whether a tenant has edited the tree since. */
   readonly isEdited?: boolean | undefined;
 };
 
 export interface VerificationRequest {
   readonly when: "before" | "after";
   readonly subject: Subject;
-  /** Those that the instance's revision lacks run in the form of the latest one. */
+  /** The verifications to run. Those that the instance's revision lacks run in the form of the latest one. */
   readonly names: readonly string[];
-  /** An earlier result is too old. In milliseconds since 1970. */
+  /** The time before which a result is too old, in milliseconds since 1970. */
   readonly sinceMs: number;
 }
 
 export type Result = Subject & {
-  /** Absent if it has passed. */
+  /** Why the verification has failed. It is absent if it has passed. */
   readonly failure?: string | undefined;
   readonly endMs: number;
 };
 
 export type Verification = {
-  /** That of its action, such as `verify.request`. */
+  /** The name of the verification's action, such as `verify.request`. */
   readonly name: string;
-  /** A hash of its objects. It is absent if the instance's revision does not have the verification. */
+  /** A hash of the verification's objects. It is absent if the instance's revision does not have them. */
   readonly form?: string | undefined;
   readonly before?: Result | undefined;
   readonly after?: Result | undefined;
@@ -55,7 +55,7 @@ export function answerTo(
   const result = verification?.[when];
   if (result?.revisions !== subject.revisions || result.endMs < sinceMs) return undefined;
   if (when === "before") return idOfSubject(result) === idOfSubject(subject) ? result : undefined;
-  // An edit takes back neither a pass nor a failure of the revision, but it may mend an earlier edit.
+  // An edit takes back neither a pass nor a failure of the revision, but it may fix an earlier edit.
   return result.failure !== undefined && result.isEdited && result.spec !== subject.spec ? undefined : result;
 }
 
@@ -71,7 +71,10 @@ export function unanswered(request: VerificationRequest, all: readonly Verificat
   });
 }
 
-/** Another release may still count on the result after the last move, so a run before the next voids only an outdated one. */
+/**
+ * Adds a result to a verification. Another release may still count on the result after the last move, so a run before
+ * the next voids only an outdated one.
+ */
 export function withResult(
   verification: Verification,
   when: VerificationRequest["when"],

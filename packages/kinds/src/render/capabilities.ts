@@ -3,7 +3,7 @@ import { kubernetesVersion } from "@slipway/objects/internal";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import type { Capabilities } from "../definition/kind-definition.ts";
 
-/** Without arguments, these are the capabilities of the Kubernetes version that objects are checked against. */
+/** What a chart sees of a cluster with these kinds. The default is the Kubernetes version that objects are checked against. */
 export function capabilitiesOf(
   kinds: readonly GroupVersionKind[] = kubernetesKinds().filter(({ isOfNextRelease }) => !isOfNextRelease),
   kubeVersion: string = kubernetesVersion,

@@ -8,7 +8,7 @@ import { describeChild } from "./forbidden-child.ts";
 export interface AskedChart extends ChartRelease {
   /** The packed chart, as a data URL. */
   readonly archive: string;
-  /** Its name and version. */
+  /** The chart's name and version. */
   readonly label: string;
 }
 
@@ -20,7 +20,7 @@ export interface ChartRequest extends AskedChart {
   readonly isOnce?: boolean | undefined;
   /** Whether the output has `templates`. @default false */
   readonly namesTemplates?: boolean | undefined;
-  /** Whether no tenant waits for it. @default false */
+  /** Whether no tenant waits for the output. @default false */
   readonly isRoutine?: boolean | undefined;
 }
 
@@ -28,23 +28,23 @@ export interface ChartOutput {
   readonly objects: readonly KubernetesObject[];
   /** The template of each object, such as `shop/templates/web.yaml`. */
   readonly templates?: readonly string[] | undefined;
-  /** What the second run gave, if that was different. */
+  /** What the second run of helm gave, if that was different. */
   readonly repeated?: readonly KubernetesObject[] | undefined;
   /** The Jobs whose names follow `.Release.Revision`, so that Helm would run them at every upgrade. @default none */
   readonly upgradeJobs?: readonly string[] | undefined;
-  /** Of what both runs agree on. */
+  /** A digest of what both runs of helm agree on. */
   readonly digest: string;
 }
 
 /** Values that a kind passes, that the chart's earlier version has declared, and without which the output is the same. */
 export interface IgnoredValues {
-  /** Its name and version. */
+  /** The chart's name and version. */
   readonly chart: string;
-  /** For example `auth.password`. */
+  /** The paths of the ignored values, such as `auth.password`. */
   readonly paths: readonly string[];
 }
 
-/** Charts put their own name and the release's into Secrets. Masking those would garble the names of files and children. */
+/** The names that are never masked. Charts put their own and the Helm release's into Secrets, and masking would garble messages. */
 export function publicNamesOf({ charts }: KindSpec, instance: string): readonly string[] {
   return charts === undefined ? [] : [...charts, instance];
 }

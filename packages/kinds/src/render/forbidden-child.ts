@@ -1,7 +1,7 @@
 import { type Compiled, formatReference, type JsonObject, referenceOf, type Scope, textAt } from "@slipway/objects";
 import type { KindSpec } from "../definition/kind-definition.ts";
 
-/** `web-app.ts:12: Service/web`. */
+/** Names a child with the line that has made it: `web-app.ts:12: Service/web`. */
 export function describeChild({ value, location, component }: Compiled): string {
   const reference = formatReference({ ...referenceOf(value.toJSON() as JsonObject), namespace: "" });
   return `${location === undefined ? component : `${location.file}:${location.line}`}: ${reference}`;
@@ -11,14 +11,14 @@ export const secretsNotAllowed: string = 'secret() saves its values in a Secret:
 
 /** What is known about a child's kind. */
 export interface ChildResource {
-  /** As `creates` names it. */
+  /** The resource, as `creates` names it. */
   readonly name: string;
-  /** Only a cluster knows that of a custom kind. */
+  /** The scope, if it is known. Only a cluster knows that of a custom kind. */
   readonly scope: Scope | undefined;
 }
 
 export interface ChildBounds extends Pick<KindSpec, "creates" | "clusterCreates"> {
-  /** That of the instance; `""` if it is cluster-scoped. */
+  /** The instance's namespace, or `""` if it is cluster-scoped. */
   readonly namespace: string;
 }
 

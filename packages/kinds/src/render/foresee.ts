@@ -44,7 +44,10 @@ interface Stall extends StallingChange {
   readonly field: string;
 }
 
-/** A large schema is not tried to its last field. Helm is slow, so a kind with charts gets fewer renders. */
+/**
+ * How many renders are spent on edits, so a large schema is not tried to its last field. A kind with charts gets fewer,
+ * as helm is slow.
+ */
 const maxEditRenders = { plain: 150, withCharts: 24 } as const;
 
 /** Warns of a render that always fails, of defective children, of lines without effect, and of allowed edits that would stall. */
@@ -107,13 +110,13 @@ export async function foresee(
 }
 
 class Trial {
-  /** Those that have a result, and have seen no live children. */
+  /** The renders that have a result, and have seen no live children. */
   readonly orders: TrialResult[] = [];
   readonly #kind: KindSpec;
   readonly #renderer: Renderer;
   readonly #samples: SpecSamples;
   readonly #nested: ReadonlyMap<string, SpecCheck>;
-  /** These Jobs of a chart run again without a mark. */
+  /** The Jobs of charts that run again without a mark. */
   readonly #upgradeJobs = new Set<string>();
   #rendersLeft: number;
 
@@ -123,7 +126,10 @@ class Trial {
     this.#rendersLeft = kind.charts ? maxEditRenders.withCharts : maxEditRenders.plain;
   }
 
-  /** @param isOnce whether helm runs once, which hides random output */
+  /**
+   * Renders an instance with a made-up spec.
+   * @param isOnce whether helm runs once, which hides random output
+   */
   async order(spec: JsonObject, observed: readonly JsonObject[] = [], isOnce = false): Promise<TrialResult> {
     const { group, version, kind } = this.#kind;
     const seen = { hasRead: false, hasObserved: false, hasSecrets: false, isPartial: false };
@@ -167,7 +173,7 @@ class Trial {
     }
   }
 
-  /** If the render refuses the spec, one optional field may be the cause, and the others are still worth a try. */
+  /** Renders a spec, or if that fails, the spec without one of its optional fields. The other fields are still worth a try. */
   async orderMost(spec: JsonObject): Promise<TrialResult> {
     const whole = await this.order(spec);
     for (const edit of whole.failure === undefined ? [] : this.#samples.editsOf(spec)) {

@@ -1,4 +1,7 @@
-/** A path that can never match makes a set fail with the right one. A kind would set the field back instead, so it has to check. */
+/**
+ * Checks the paths in `slipway/give-up`. With one that can never match, a set fails and names the right one, but a kind
+ * would just set the field back.
+ */
 import { GIVE_UP } from "@slipway/deploy/engine";
 import { type KubernetesObject, suggest } from "@slipway/objects";
 import { isWithinField } from "@slipway/objects/facts";
@@ -10,7 +13,10 @@ const key = String.raw`[^\s=,[\]]+=${value}`;
 /** An item as the server names it, or else the bracket that is none. */
 const item = new RegExp(String.raw`\[(?:=${value}|${key}(?:,${key})*)\]|(\[[^\]]*\]?)`, "g");
 
-/** A field that is not rendered is no problem, because another spec may render it. */
+/**
+ * Says so if `slipway/give-up` names an item in a form that cannot match. A field that is not rendered is no problem,
+ * because another spec may render it.
+ */
 export function findGiveUpProblem({ metadata }: KubernetesObject): string | undefined {
   const odd = [...(metadata.annotations?.[GIVE_UP]?.matchAll(item) ?? [])].find(([, bracket]) => bracket)?.[0];
   if (odd === undefined) return undefined;

@@ -2,7 +2,7 @@ import { byCodeUnit, type JsonObject, objectAt } from "@slipway/objects";
 
 type Texts = Readonly<Record<string, string>>;
 
-/** The controller writes some of Slipway's own keys after a render, and kubectl's annotation repeats the whole spec. */
+/** Keys that `render` does not see. The controller writes some of Slipway's after a render, and kubectl's repeats the whole spec. */
 const bookkeeping = /^slipway\/|^kubectl\.kubernetes\.io\/last-applied-configuration$/;
 
 /** The marks by which tools track, prune or keep the instance itself. A key that ends in a slash stands for all below it. */

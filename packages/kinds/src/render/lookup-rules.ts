@@ -19,13 +19,13 @@ import type { AllowedLookup, ResourceScope } from "./object-source.ts";
 import { RenderFailure, RightsDropped } from "./render-failure.ts";
 import type { Lookup } from "./renderer.ts";
 
-/** As many as a render may have children. */
+/** The most objects that `list` may find, which is as many as a render may have children. */
 const MAX_LISTED = 1000;
 
 export interface ReadBounds extends Pick<KindSpec, "reads" | "fixedReads" | "clusterReads"> {
-  /** That of the instance; `""` if it is cluster-scoped. */
+  /** The instance's namespace, or `""` if it is cluster-scoped. */
   readonly namespace: string;
-  /** What the code was published with. @default the same */
+  /** The rights that the code was published with. @default the present ones */
   readonly declared?: Rights | undefined;
 }
 
@@ -129,7 +129,7 @@ const operators: ReadonlyMap<unknown, LabelOperator> = new Map([
   ["DoesNotExist", "!"],
 ]);
 
-/** Keys and values may be a tenant's, so each is checked before it becomes part of a selector's text. */
+/** The requirements of a selector, as texts. Keys and values may be a tenant's, so each is checked first. */
 function requirementsOf(selector: JsonValue): string[] {
   if (!isJsonObject(selector)) return invalid('write a text such as "team=shop", labels, or a LabelSelector.');
   const { matchLabels, matchExpressions, ...plain } = selector;

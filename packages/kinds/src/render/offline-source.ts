@@ -26,7 +26,7 @@ export function offlineSource(objects: readonly KubernetesObject[], { read, inVe
   };
 }
 
-/** Only a cluster knows the plural of a custom kind for certain, so this accepts any that starts like it. */
+/** Whether an object is of a resource. Only a cluster knows the plural of a custom kind, so any that starts like the kind is accepted. */
 export function isOfResource(object: JsonObject, name: string): boolean {
   const { resource, group } = parseResource(name);
   if (groupOf(textAt(object, "apiVersion")) !== group) return false;

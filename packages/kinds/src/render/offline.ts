@@ -29,7 +29,7 @@ import { findStatusLeak } from "./status-leak.ts";
 export interface OfflineOptions {
   readonly renderer: Renderer;
   readonly revision: string;
-  /** Stands for the cluster: `observed`, `lookup` and `list` find these. */
+  /** The objects that stand for the cluster, in which `observed`, `lookup` and `list` search. */
   readonly observed: readonly JsonObject[];
   /** Finds the objects for a call of `lookup` or `list` in a real cluster. @default they are among `observed` */
   readonly read?: ((lookup: Lookup) => Promise<readonly KubernetesObject[]>) | undefined;

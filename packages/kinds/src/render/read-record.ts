@@ -4,7 +4,7 @@ import { type KnownState, sortOf } from "./read-sorts.ts";
 
 export interface Read {
   readonly question: Question;
-  /** Differs whenever the answer does. */
+  /** A digest that differs whenever the answer does. */
   readonly digest: string;
   /** The size of what had to be fetched for the answer. */
   readonly bytes: number;

@@ -54,12 +54,12 @@ const sorts: { readonly [Asked in Question as Asked["sort"]]: ReadSort<Asked> } 
   },
 };
 
-/** A question comes from a bundle, so its sort may be one that this controller does not know. Nothing answers it then. */
+/** How a question is answered. It comes from a bundle, so this controller may not know its sort, and nothing answers it then. */
 export function sortOf({ sort }: Question): ReadSort<Question> {
   return Object.hasOwn(sorts, sort) ? sorts[sort] : {};
 }
 
-/** The digest of one stored object is its resourceVersion, and that of no object is empty. */
+/** A digest of some objects. For one stored object it is the resourceVersion, and for none it is empty. */
 export function digestOfObjects(objects: readonly KubernetesObject[]): string {
   const versions = objects.map((object) => object.metadata.resourceVersion ?? hashOf(formatJson(object)));
   return versions.length > 1 ? hashOf(versions.sort(byCodeUnit).join()) : (versions[0] ?? "");

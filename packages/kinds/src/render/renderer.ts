@@ -6,8 +6,7 @@ import type { AskedChart, ChartOutput, ChartRequest, IgnoredValues } from "./cha
 /** Runs the render functions of kinds, each render in a fresh state and within limits. */
 export interface Renderer extends AsyncDisposable {
   /**
-   * Never rejects because of the module or the instance: that is the outcome `failed`.
-   *
+   * Renders one instance. It never rejects because of the module or the instance: that is the outcome `failed`.
    * @param revision a name that differs whenever `code` does; loaded code is cached under it
    */
   render(revision: string, code: KindCode, input: RenderInput): Promise<RenderResult>;
@@ -21,21 +20,21 @@ export interface Renderer extends AsyncDisposable {
 
 export interface RenderInput {
   readonly name: string;
-  /** `""` for a cluster-scoped instance. */
+  /** The instance's namespace, or `""` if it is cluster-scoped. */
   readonly namespace: string;
-  /** @default zeros, for an instance that is in no cluster */
+  /** The instance's uid. @default zeros, for an instance that is in no cluster */
   readonly uid?: string | undefined;
-  /** Validated and defaulted, with the names that the code knows. */
+  /** The spec, validated and defaulted, with the names that the code knows. */
   readonly spec: JsonObject;
-  /** @default none */
+  /** The instance's labels. @default none */
   readonly labels?: Readonly<Record<string, string>> | undefined;
-  /** @default none */
+  /** The instance's annotations. @default none */
   readonly annotations?: Readonly<Record<string, string>> | undefined;
   /** The namespaces that entries of `reads` name. @default none */
   readonly fixedNamespaces?: readonly string[] | undefined;
   /** The values that `secret(key)` has generated before, by their entries in the Secret. A missing or empty one gets a new value. */
   readonly secrets: Readonly<Record<string, string>>;
-  /** Empties the generated value `{key}`, if this very render would then replace it. @default it would not */
+  /** The command that empties the generated value `{key}`, if this very render would then replace it. @default it would not */
   readonly emptyKeyCommand?: string | undefined;
   /** Whether new values are placeholders, which are the same on every run. @default false */
   readonly hasPlaceholders?: boolean | undefined;
@@ -59,24 +58,24 @@ export interface PendingChart extends AskedChart {
 
 export interface Answer extends Lookup {
   readonly object: KubernetesObject | undefined;
-  /** Only for `list`. */
+  /** The objects that a `list` has found. */
   readonly items?: readonly KubernetesObject[] | undefined;
 }
 
 export interface Lookup {
-  /** As in `reads`: `configmaps`, `ingressclasses.networking.k8s.io`. */
+  /** The resource, as in `reads`: `configmaps`, `ingressclasses.networking.k8s.io`. */
   readonly resource: string;
   readonly name: string;
-  /** Only if the render named one. */
+  /** The namespace, if the render has named one. */
   readonly namespace?: string | undefined;
-  /** Makes it a call of `list`, whose `name` is empty: the selector in JSON, not yet checked. */
+  /** The selector in JSON, not yet checked. With one, this is a call of `list`, and `name` is empty. */
   readonly selector?: string | undefined;
 }
 
 export type RenderResult =
   | {
       readonly outcome: "rendered";
-      /** With `location` and `dependsOn`. A child that names no namespace may be left without one. */
+      /** The rendered objects, with `location` and `dependsOn`. A child that names no namespace may be left without one. */
       readonly children: readonly Compiled[];
       /** What `render` returned, as JSON and not yet validated. */
       readonly status: JsonObject;
@@ -86,9 +85,9 @@ export type RenderResult =
       readonly observes: boolean;
       /** Which children the render has observed, and whether it has read labels or annotations. @default unknown */
       readonly asked?: readonly Question[] | undefined;
-      /** @internal Whether the bundle is from c7191abe or an earlier release, which do not say what they have used. */
+      /** @internal Whether the bundle is from c7191abe or an earlier version, and so does not say what it has used. */
       readonly isEarlyBundle?: boolean | undefined;
-      /** `waiting for …`, if `need` lacks a value. `children` is then incomplete, and `status` empty. */
+      /** What `need` lacks, as `waiting for …`. `children` is then incomplete, and `status` empty. */
       readonly needs?: string | undefined;
       /** @internal What `annotate` and `keepClaim` have found. Only a render with placeholders has it, because it is not masked. */
       readonly selections?: readonly Selection[] | undefined;
@@ -97,12 +96,12 @@ export type RenderResult =
     }
   /** The render asked for an object that `lookups` does not answer. Read it, and render again. */
   | { readonly outcome: "needs"; readonly lookup: Lookup }
-  /** The message starts with the author's file and line where they are known. Generated values are masked. */
+  /** The render has failed. The message starts with the author's file and line where they are known. Generated values are masked. */
   | {
       readonly outcome: "failed";
       readonly message: string;
       readonly isNotAllowed?: true | undefined;
-      /** The render has asked this, and `answers` lacks it. Add the answer, and render again. */
+      /** A question of the render that `answers` lacks. Add the answer, and render again. */
       readonly unanswered?: Question | undefined;
       readonly chart?: PendingChart | undefined;
     };

@@ -14,7 +14,7 @@ import { digestOfObjects, type KnownState, sortOf } from "./read-sorts.ts";
 import { ReadsTooLarge, RenderFailure } from "./render-failure.ts";
 import type { Answer, PendingChart, Renderer, RenderInput, RenderResult } from "./renderer.ts";
 
-/** Each fetched answer costs another run of the render, so their number is limited. */
+/** How many answers one render may fetch. Each costs another run of the render. */
 const maxFetches = 100;
 
 /** How much JSON one render may fetch. */
@@ -37,11 +37,14 @@ export interface ResolverOptions {
   >;
   readonly bounds: ReadBounds;
   readonly source: ObjectSource;
-  /** Gains every secret value that the render can see or has made, also if the render fails. */
+  /** Collects every secret value that the render can see or has made, also if the render fails. */
   readonly secrets: SecretValues;
-  /** @default maxReadBytes */
+  /** How much JSON the render may fetch. @default maxReadBytes */
   readonly maxBytes?: number | undefined;
-  /** @default charts see the capabilities in the revision's code, or else those of plain Kubernetes */
+  /**
+   * What the render's Helm charts need to know about the cluster and the instance.
+   * @default charts see the capabilities in the revision's code, or else those of plain Kubernetes
+   */
   readonly charts?: ChartContext | undefined;
 }
 
@@ -56,7 +59,7 @@ interface ChartContext {
 /** A read, with the objects that were fetched for it. */
 export interface FetchedRead extends Read {
   readonly objects: readonly KubernetesObject[];
-  /** Only for a chart. */
+  /** What helm has given, if the read is a chart. */
   readonly output?: ChartOutput | undefined;
 }
 
@@ -68,6 +71,7 @@ export interface ResolvedRender extends Extract<RenderResult, { outcome: "render
 }
 
 /**
+ * Runs a render again and again, with one more answer each time, until it has all that it asks for.
  * @param values what `secret(key)` has generated before
  * @param given answers that take the place of the source's. The first for a question counts.
  * @throws {RenderFailure} if the code fails, or asks for something that it may not read.
@@ -219,7 +223,7 @@ function answersOf(fetched: readonly FetchedRead[]): Pick<RenderInput, "lookups"
   return { lookups, answers };
 }
 
-/** A renderer that cannot say what a render has asked for is taken to have read all that it was given. */
+/** The reads to assume if a renderer cannot say what a render has asked for: all that it was given. */
 function assumedQuestions(observes: boolean): readonly Question[] {
   return [{ sort: "labels" }, { sort: "annotations" }, ...(observes ? [{ sort: "children" } as const] : [])];
 }

@@ -6,8 +6,9 @@ const hashSuffix = /\.slipway-[0-9a-f]{24}$/;
 const maxStemLength = 200;
 
 /**
- * A key that a Secret accepts is its own entry. Any other is escaped, and followed by its hash:
- * `jane_40example.com.slipway-HASH`. So is a key that has this form itself, so that no two keys share a value.
+ * The entry that holds the value of a key. A key that a Secret accepts is its own entry. Any other is escaped, and
+ * followed by its hash: `jane_40example.com.slipway-HASH`. So is a key that has this form itself, so that no two keys
+ * share a value.
  */
 export function entryOfKey(key: string): string {
   if (validEntry.test(key) && !hashSuffix.test(key)) return key;

@@ -21,7 +21,7 @@ export function admit(object: JsonObject, objectSchema: JsonObject): Admitted {
   };
 }
 
-/** Admits the member `name` of an object. */
+/** Like {@link admit} for the value of one field, whose `name` then begins the path in each problem. */
 export function admitMember(name: string, value: JsonObject, schema: JsonObject): Admitted {
   const admitted = admit({ [name]: value }, { type: "object", properties: { [name]: schema } });
   return { value: admitted.value[name] as JsonObject, problems: admitted.problems };

@@ -23,7 +23,7 @@ const rewritten = new Set(
   `const exclusiveMinimum exclusiveMaximum pattern format properties additionalProperties patternProperties propertyNames
   items uniqueItems`.split(/\s+/),
 );
-/** These describe a value without restricting it. */
+/** The keywords that describe a value without restricting it. */
 const dropped = new Set(
   `$schema $id id $defs definitions $comment examples deprecated readOnly writeOnly contentEncoding contentMediaType
   discriminator`.split(/\s+/),
@@ -33,7 +33,7 @@ const anything = { nullable: true, "x-kubernetes-preserve-unknown-fields": true 
 
 export interface Converted {
   readonly schema: JsonObject;
-  /** Each starts with the path of its field. */
+  /** What Kubernetes cannot express. Each starts with the path of its field. */
   readonly problems: readonly string[];
 }
 

@@ -1,7 +1,7 @@
 import { formatJson, type JsonObject, type JsonValue, jsonEquals, objectsAt, textsAt } from "@slipway/objects";
 import { formatPath, type Path, pathsOf, schemaAt } from "./field-paths.ts";
 
-/** These only explain a field, or have sentences of their own. */
+/** The keywords that only explain a field, or have sentences of their own. */
 const otherKeywords =
   /^(?:description|title|example|externalDocs|properties|items|additionalProperties|required|x-kubernetes-validations)$/;
 
@@ -42,7 +42,7 @@ function describeField(field: string, from: JsonObject, to: JsonObject): readonl
   ];
 }
 
-/** One sentence, or none if the value stays. */
+/** A sentence about the change of a value, or none if it stays. */
 export function describeChange(
   subject: string,
   from: JsonValue | undefined,

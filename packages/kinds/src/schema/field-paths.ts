@@ -32,7 +32,7 @@ export function commonParent(first: Path, ...others: readonly Path[]): Path {
   return first.slice(0, first.findIndex(differs));
 }
 
-/** The members of `schema` that lead to the schema of a field. */
+/** The keywords of `schema` that lead to the schema of a field. */
 export function keywordsTo(schema: JsonObject, [step, ...rest]: Path): Path {
   if (step === undefined) return [];
   const keywords = step !== "*" ? ["properties", step] : [schema.type === "array" ? "items" : "additionalProperties"];

@@ -15,7 +15,10 @@ export class Unsupported extends Error {}
 
 const RULES = "x-kubernetes-validations";
 
-/** @param all converted schemas, and `{ type: "null" }` */
+/**
+ * Makes one schema of the variants of a union.
+ * @param all converted schemas, and `{ type: "null" }`
+ */
 export function mergeUnion(all: readonly JsonObject[]): JsonObject {
   const variants = all.filter(({ type }) => type !== "null");
   const merged = mergeValues(variants);
@@ -59,7 +62,7 @@ function mergeValues(variants: readonly JsonObject[]): JsonObject {
   );
 }
 
-/** The result has the fields of all members, and rules for which of them each tag requires and allows. */
+/** Merges objects that have a tag. The result has the fields of all variants, and rules for which of them each tag requires and allows. */
 function mergeTagged(variants: readonly JsonObject[]): JsonObject {
   const fieldsOf = (variant: JsonObject): JsonObject => objectAt(variant, "properties");
   const names = [...new Set(variants.flatMap((variant) => Object.keys(fieldsOf(variant))))];

@@ -58,7 +58,7 @@ function findPathProblem(from: Path, to: Path, schema: JsonObject, all: readonly
   );
 }
 
-/** A manifest with the former name lacks the field's new parents, so these must be complete without more. */
+/** Finds a required field in a renamed field's new parents. A manifest with the former name lacks those parents, and so that field. */
 function findRequiredNeighbour(from: Path, to: Path, schema: JsonObject, all: readonly Rename[]): string | undefined {
   for (let depth = commonParent(from, to).length + 1; depth < to.length; depth++) {
     const parent = to.slice(0, depth);
@@ -119,7 +119,7 @@ function usesField(code: string, path: Path, shared: number): boolean {
   );
 }
 
-/** Kubernetes spells a field in CEL with escapes for keywords and punctuation. */
+/** Undoes the escapes for keywords and punctuation with which Kubernetes spells a field in CEL. */
 function unescapeName(name: string): string {
   const signs: Readonly<Record<string, string>> = { underscores: "__", dot: ".", dash: "-", slash: "/" };
   return name.replace(/__([a-z]+)__/g, (_, word: string) => signs[word] ?? word);

@@ -32,7 +32,7 @@ export class SpecResolver {
   readonly #served: JsonObject;
   readonly #history: readonly Rename[];
 
-  /** @param history renames that the schema may have dropped since */
+  /** Takes the served schema, and in `history` the renames that it may have dropped since. */
   constructor(served: JsonObject, history: readonly Rename[] = []) {
     this.#served = served;
     this.names = readSpecNames(served);
@@ -40,9 +40,9 @@ export class SpecResolver {
   }
 
   /**
-   * The present name wins, then a former one, then the default.
-   *
-   * @param known the schema that the code was written for. The code gets its own names, and the defaults of removed fields.
+   * The spec that code gets from a stored one. The present name wins, then a former one, then the default.
+   * @param known the schema that the code was written for. The code gets its own names, and the defaults of removed
+   *   fields.
    */
   resolve(stored: JsonObject, known?: JsonObject): JsonObject {
     const { schema, renamed } = this.names;
@@ -53,7 +53,7 @@ export class SpecResolver {
       for (const [from, to] of this.#movesTo(known)) spec = moveField(spec, from, to, known);
       spec = withDefaults(spec, known);
     }
-    // The server sorts members, and code may turn their order into text.
+    // The server sorts fields, and code may turn their order into text.
     return jsonEquals(spec, stored) ? stored : objectAt(sortMembers(spec));
   }
 
@@ -77,7 +77,7 @@ export class SpecResolver {
     });
   }
 
-  /** The value of a field, without the defaults of its renamed members, which the served schema no longer has. */
+  /** The value of a field, without the defaults of the renamed fields inside it, which the served schema no longer has. */
   #withoutStoredDefaults(value: JsonValue | undefined, field: Path): JsonValue | undefined {
     return Object.entries(this.names.storedDefaults).reduce((rest, [name, stored]) => {
       const inner = parsePath(name).slice(field.length);
@@ -116,7 +116,7 @@ const structurals = new WeakMap<JsonObject, StructuralSchema | undefined>();
 
 function structuralOf(schema: JsonObject): StructuralSchema | undefined {
   if (!structurals.has(schema)) {
-    // As a member, it may have any type, and fields named `metadata` or `kind`.
+    // Below the root, it may have any type, and fields named `metadata` or `kind`.
     const parsed = parseStructuralSchema({ type: "object", properties: { spec: schema } }, { rules: "lenient" });
     structurals.set(schema, parsed.schema?.properties?.get("spec"));
   }

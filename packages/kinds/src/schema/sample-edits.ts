@@ -7,9 +7,9 @@ import { sampleSpec, usualTexts } from "./sample-spec.ts";
 type Steps = readonly (string | number)[];
 
 export interface SampleEdit {
-  /** For example `spec.env[].name`. */
+  /** The path of the edited field, such as `spec.env[].name`. */
   readonly field: string;
-  /** Whether it flips a boolean, chooses from an enum or unsets a field, and so may change which children there are. */
+  /** Whether the edit flips a boolean, chooses from an enum or unsets a field, and so may change which children there are. */
   readonly isChoice: boolean;
   readonly steps: Steps;
   readonly value: JsonValue | undefined;
@@ -46,7 +46,7 @@ export class SpecSamples {
     this.#accepts = specCheckOf(schema);
   }
 
-  /** Two with as many fields as go together, and one with as few as possible. None is invalid, so there may be fewer. */
+  /** Two specs with as many fields as go together, and one with as few as possible. None is invalid, so there may be fewer. */
   specs(): readonly JsonObject[] {
     const specs = [0, 1, -1].flatMap((variant) => {
       const least = sampleSpec(this.#schema, variant, { isValid: true, hasOptional: false }).spec;
@@ -99,7 +99,7 @@ export class SpecSamples {
     }, spec);
   }
 
-  /** Adds the members that `most` has at `steps`, as far as the spec stays valid. */
+  /** Adds the fields that `most` has at `steps`, as far as the spec stays valid. */
   #grow(least: JsonObject, most: JsonObject, steps: readonly string[]): JsonObject {
     return Object.entries(objectAt(most, ...steps)).reduce((spec, [name, value]) => {
       const next = withAt(spec, [...steps, name], value);

@@ -10,11 +10,11 @@ export interface SampleSpec {
 interface SampleOptions {
   /** Whether to prefer what is likely to be valid: defaults, and values within the bounds. @default false */
   readonly isValid?: boolean | undefined;
-  /** @default all variants but -1 have the optional fields */
+  /** Whether the spec has the optional fields. @default all variants but -1 have the optional fields */
   readonly hasOptional?: boolean | undefined;
 }
 
-/** @param variant chooses among booleans and the values of enums. */
+/** Makes up a spec for a schema. `variant` chooses among booleans and the values of enums. */
 export function sampleSpec(
   schema: JsonObject,
   variant: number,
@@ -90,7 +90,7 @@ function acceptsAnyText(node: JsonObject): boolean {
   return usualTexts.some((text) => fits(node, `${text}\n${text}`) || fits(node, `${text}{{${text}`));
 }
 
-/** A pattern that only RE2 can read counts as strict. */
+/** Whether a text matches a schema's patterns. One that only RE2 can read matches nothing. */
 function fits(node: JsonObject, text: string): boolean {
   try {
     const parts = isJsonArray(node.allOf) ? node.allOf : [];

@@ -27,14 +27,14 @@ export interface Rename extends JsonObject {
 export interface SpecNames {
   /** The author's schema, which has only the present names. */
   readonly schema: JsonObject;
-  /** In the order in which they are resolved: outer fields first, and a field's latest former name first. */
+  /** The renames, in the order in which they are resolved: outer fields first, and a field's latest former name first. */
   readonly renamed: readonly Rename[];
   /** By former name, the default that the server has stored under it. */
   readonly storedDefaults: JsonObject;
 }
 
 interface Note extends Omit<SpecNames, "schema"> {
-  /** These make the author's schema of the served one. */
+  /** The edits that lead from the served schema back to the author's. */
   readonly edits: readonly Edit[];
 }
 
@@ -45,7 +45,7 @@ interface Edit {
 
 const titlePrefix = "slipway/renamed/v1 ";
 
-/** @param present the schema that is served now */
+/** Adds the former names of fields to the author's schema. `present` is the schema that is served now. */
 export function servedSchema(schema: JsonObject, given: readonly Rename[] = [], present: JsonObject = {}): JsonObject {
   const depthOf = ({ to }: Rename): number => parsePath(to).length;
   const renamed = given.toReversed().toSorted((a, b) => depthOf(a) - depthOf(b));
@@ -102,14 +102,17 @@ function withoutDefault(schema: JsonObject, name: Path): JsonObject {
     const whole = schemaAt(schema, outer)?.default;
     const value = memberAt(whole, ...below);
     if (value === undefined) return rest;
-    // A parent keeps the other members of its default if the field's own default makes up for the loss.
+    // A parent keeps the other fields of its default if the field's own default makes up for the loss.
     const kept =
       below.length > 0 && jsonEquals(value, own) ? withValueAt(objectAt(whole), below, undefined) : undefined;
     return withValueAt(rest, [...keywordsTo(schema, outer), "default"], kept);
   }, schema);
 }
 
-/** @param original the author's schema, which says what is required */
+/**
+ * Lets a schema accept one field under its former names too.
+ * @param original the author's schema, which says what is required
+ */
 function withFormerNames(schema: JsonObject, name: Path, formers: readonly Path[], original: JsonObject): JsonObject {
   const former = { ...schemaAt(schema, name), description: `Deprecated: use spec.${formatPath(name)}.` };
   const parent = commonParent(name, ...formers);

@@ -44,7 +44,7 @@ export function widenFields(schema: JsonObject, earlier: JsonObject): JsonObject
   );
 }
 
-/** A structural schema cannot offer a choice between two of these. */
+/** A schema's type, and whether it is a map. A structural schema cannot offer a choice between two such shapes. */
 function shapeOf(schema: JsonObject): string {
   return `${schema.type} ${schema.additionalProperties !== undefined}`;
 }

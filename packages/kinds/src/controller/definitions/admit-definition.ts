@@ -1,4 +1,4 @@
-/** The first part of a pass over a definition: it is accepted, refused, or let go. */
+/** The first part of a pass over a definition, which accepts it, refuses it, or finishes its deletion. */
 import type { CachedClient } from "@slipway/controller";
 import type { KubernetesObject } from "@slipway/objects";
 import { statusOf } from "../../definition/definition-status.ts";
@@ -25,7 +25,7 @@ export interface Admission {
   readonly latest: string;
   /** The revision of the definition's code, accepted or not. */
   readonly published: string;
-  /** `false` until it is known whether instances need an entry that the definition has dropped. Nobody moves meanwhile. */
+  /** Whether it is known yet if instances need a right that the definition has dropped. No instance moves until then. */
   readonly isJudged: boolean;
   /** Whether newer code waits for the rest of its release, while `latest` is moving trees. */
   readonly isEarly: boolean;
@@ -34,14 +34,14 @@ export interface Admission {
   /** What keeps a deleted definition in the cluster. */
   readonly deletion: ReconcileOutcome | undefined;
   readonly runner: KindRunner | undefined;
-  /** When it has to be tried again although nothing changes, in milliseconds since 1970. */
+  /** When the admission has to be tried again although nothing changes, in milliseconds since 1970. */
   readonly dueMs: number;
 }
 
-/** In milliseconds. */
+/** When a definition is admitted again, in milliseconds: while one of its resources is not served, and while it is refused. */
 const intervals = { notServed: 5_000, refused: 15_000 } as const;
 
-/** Returns `undefined` if the definition was deleted, and is now let go. */
+/** Checks a definition, stores its revision and starts its runner. Returns `undefined` if its deletion has just been finished. */
 export async function admitDefinition(
   found: KubernetesObject,
   cluster: CachedClient,

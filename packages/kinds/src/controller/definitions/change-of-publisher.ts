@@ -1,4 +1,7 @@
-/** Server-side apply merges what two field managers publish, but a definition is only sound as one of them has built it. */
+/**
+ * Cleans up after a change of publisher. Server-side apply merges what two field managers publish, but a definition is
+ * only sound as one of them has built it.
+ */
 import type { CachedClient } from "@slipway/controller";
 import { jsonEquals } from "@slipway/objects";
 import type { KindDefinition } from "../../definition/kind-definition.ts";

@@ -12,25 +12,25 @@ import { nameOf, nests } from "../../release/stored/links.ts";
 import { loadRevisions, storedRevisions } from "../revisions.ts";
 import type { DefinitionOutcome } from "./report-definition.ts";
 
-/** The `undo` of version 0.3 looks for this ending of the message, so it must not change. */
+/** Ends the message about a dropped right. The `undo` of version 0.3 looks for this text, so it must not change. */
 const codeWaits = "New code waits until then.";
 
 interface Verdict {
   readonly needs: readonly NeededRight[];
-  /** Present if the definition's code has to wait. */
+  /** Why the definition's code has to wait, if it has to. */
   readonly blocker?: DefinitionOutcome | undefined;
 }
 
-/** An instance is rendered again only if it or the definition has changed. */
+/** The rights that each instance was found to need, so that it is rendered again only if it or the definition has changed. */
 const memories = new WeakMap<
   RunningKind,
   { readonly generation: number | undefined; readonly known: WeakMap<KubernetesObject, readonly NeededRight[]> }
 >();
 
 /**
- * Returns `undefined` while that cannot be told, for example because the instances are being read.
- *
- * @param revision that of the definition's code
+ * Finds the rights that a definition has dropped and instances still need. Returns `undefined` while that cannot be
+ * told.
+ * @param revision the revision of the definition's code
  * @param open called only if a stored revision may have had an entry that the definition lacks
  */
 export async function findDroppedRights(
@@ -64,7 +64,7 @@ export async function findDroppedRights(
   return { needs, blocker: reconciling("Waiting", fact) };
 }
 
-/** A rollout that is moving may yet end the needs, so they are reported once it rests. */
+/** Adds the missing rights to a definition's outcome, unless a rollout is moving, after which nobody may need them. */
 export function withNeededRights(outcome: DefinitionOutcome, needs: readonly NeededRight[] = []): DefinitionOutcome {
   if (needs.length === 0 || outcome.state === "reconciling") return outcome;
   const message = `${describe(needs)} The rollout: ${outcome.message}`;

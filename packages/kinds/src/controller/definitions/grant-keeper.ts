@@ -13,7 +13,7 @@ import { isOutsider, mayStillHaveValue } from "../../instances/unique/who-may-us
 import { type Grant, type Grantee, instanceLabelOf, justGranted } from "../../record/grant.ts";
 import { showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
 
-/** In milliseconds. `restore` is how long a restored grant waits for its instance. */
+/** How long to wait before a grant is reviewed again, in milliseconds. `restore` is how long a restored grant waits for its instance. */
 const waits = { listing: 2_000, child: 60_000, restore: 3_600_000 } as const;
 
 export class GrantKeeper implements AsyncDisposable {
@@ -43,12 +43,12 @@ export class GrantKeeper implements AsyncDisposable {
     this.#copies.start();
   }
 
-  /** Call this when the instance with this id, or one of its children, may be gone. */
+  /** Queues the grants of an instance for review, because it or one of its children may be gone. */
   noteInstance(id: string): void {
     for (const value of this.store.valuesOf(id)) this.#values.add(value);
   }
 
-  /** Call this when a kind has stopped, because its last deletions may have had no pass. */
+  /** Queues the grants of a stopped kind for review, because its last deletions may have had no pass. */
   noteKind(definition: string): void {
     for (const { value, grantees } of this.store.all())
       if (grantees.some((each) => each.definition === definition)) this.#values.add(value);
@@ -62,7 +62,10 @@ export class GrantKeeper implements AsyncDisposable {
     await Promise.all([this.#values.stop(), this.#copies.stop()]);
   }
 
-  /** Without a render, the note alone is no proof: somebody may have edited the rest of a copy. */
+  /**
+   * A unique value that a child has although it is granted to others. Its annotation is not enough, because a copy may
+   * have been edited.
+   */
   #takenValueOf(child: KubernetesObject): string | undefined {
     return uniqueValuesOf(child).find((value) => {
       const grant = this.store.get(value);
@@ -85,7 +88,7 @@ export class GrantKeeper implements AsyncDisposable {
     return undefined;
   }
 
-  /** Any write of the grant queues it again. */
+  /** Removes the grantees that are gone. Returns the delay until the next review, which any write of the grant also causes. */
   async #review(value: string): Promise<number | undefined> {
     const grant = this.store.get(value);
     if (grant === undefined) return undefined;

@@ -4,11 +4,11 @@ import { groupBy } from "@slipway/objects/facts";
 import { parseKey } from "../../definition/names.ts";
 import type { InstanceSummary } from "../../instances/cache/instance-cache.ts";
 
-/** For each kind. */
+/** How many instances of each kind the metrics name. */
 export const maxNamedInstances = 100;
 
 export interface InstanceProblems {
-  /** `condition` is `Stalled`, or the type of a child's failing condition. */
+  /** The labels of each time series. `condition` is `Stalled`, or the type of a child's failing condition. */
   readonly named: readonly Readonly<Record<"namespace" | "name" | "condition" | "reason", string>>[];
   /** The number of instances with a problem that are not named. */
   readonly omitted: number;
@@ -16,7 +16,7 @@ export interface InstanceProblems {
 
 type Subject = Pick<InstanceSummary, "key" | "namespace" | "reason" | "isStalled" | "failing">;
 
-/** Namespaces take turns, so that one tenant's many problems do not hide another's only one. */
+/** Chooses the problems to name, evenly across namespaces, so that one tenant's many do not hide another's only one. */
 export function instanceProblemsOf(instances: readonly Subject[]): InstanceProblems {
   const troubled = instances
     .filter(({ isStalled, failing }) => isStalled || failing)

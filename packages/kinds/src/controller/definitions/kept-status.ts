@@ -1,4 +1,4 @@
-/** A CRD's schema reaches all instances at once, so it keeps the status fields of the code that runs, or may soon run again. */
+/** Keeps in a kind's CRD the status fields of the code that runs, or may soon run again, because a schema reaches all instances at once. */
 import type { CachedClient } from "@slipway/controller";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { declaredOf } from "../../definition/declared.ts";
@@ -14,7 +14,7 @@ import { storedRevisions } from "../revisions.ts";
 export interface RevisionUse {
   /** The revision of the definition's code. */
   readonly own: string;
-  /** Those that instances run. Absent until all instances have been read. */
+  /** The revisions that instances run. It is absent until all instances have been read. */
   readonly running: readonly string[] | undefined;
 }
 

@@ -20,7 +20,7 @@ import { type InstanceProblems, instanceProblemsOf } from "./instance-problems.t
 import { UndoGuard } from "./undo-guard.ts";
 
 export interface KindsControllerOptions {
-  /** Has the controller's own rights. Children are written by impersonating each kind's ServiceAccount. */
+  /** A client with the controller's own rights. Children are written by impersonating each kind's ServiceAccount. */
   readonly client: KubeClient;
   readonly host: ControllerHost;
   readonly renderer: Renderer;
@@ -52,7 +52,7 @@ export interface KindRunner {
   readonly controller: InstanceController;
   readonly rollouts: KindRollouts;
   readonly records: RecordCache;
-  /** The result of {@link watchedBy} when it was started. */
+  /** The result of {@link watchedBy} when the runner was started. */
   readonly watched: string;
 }
 

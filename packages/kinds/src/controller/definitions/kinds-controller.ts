@@ -28,7 +28,7 @@ import { saveRolloutRecord } from "./restore-definition.ts";
 import { RetainedRights } from "./retain-rights.ts";
 import { RightsKeeper } from "./rights-keeper.ts";
 
-/** In milliseconds. */
+/** The least time between two updates of a definition's counts, and the longest between two looks at a wave, in milliseconds. */
 const intervals = { counts: 1_000, wave: 60_000 } as const;
 
 /** Runs every KindDefinition of a cluster until it is disposed. Only one may run at a time: see `runAsLeader`. */
@@ -39,7 +39,7 @@ export class KindsController implements AsyncDisposable {
   readonly #runners: KindRunners;
   readonly #namespaces: NamespaceCache;
   readonly #releases: ReleaseRunner;
-  /** They spare the linked definitions another admission when only one has changed. */
+  /** The last admission of each definition, so that a change of one does not admit all linked definitions again. */
   readonly #admissions = new Map<string, Admission>();
   readonly #rights: RetainedRights;
   readonly #rightsKeeper: RightsKeeper;
@@ -131,7 +131,7 @@ export class KindsController implements AsyncDisposable {
     return delayMs < Infinity ? delayMs : undefined;
   }
 
-  /** Returns `undefined` if the definition is gone, or is now let go. */
+  /** Admits a definition, or reuses its last admission. Returns `undefined` if the definition is gone. */
   async #admit(name: string, isQueued: boolean): Promise<Admission | undefined> {
     this.#counting.get(name)?.();
     this.#counting.delete(name);
@@ -212,7 +212,10 @@ export class KindsController implements AsyncDisposable {
       );
   }
 
-  /** A new leader that is still reading the instances leaves the status alone, because it knows less than the last one did. */
+  /**
+   * Writes a definition's status. A new leader that is still reading the instances leaves it alone, because it knows
+   * less than the last one.
+   */
   async #report(
     { stored, latest, blocker }: Admission,
     report: DefinitionReport,
@@ -264,13 +267,13 @@ export class KindsController implements AsyncDisposable {
     return this.#cluster.objects(kindDefinitionKind).get("", name) as KindDefinition | undefined; // by its CRD
   }
 
-  /** A release may wait for a definition that is not linked to it. */
+  /** Queues a changed definition, and those whose releases wait for it, which need not be linked to it. */
   #noteDefinition(name: string): void {
     this.#queue.noteDefinition(name, this.#find(name));
     this.#queueWhere((each) => statusOf(each).rollout?.release?.missing === name);
   }
 
-  /** Unless a change of an instance may end what the definition waits for, it only alters its counts, which need not be prompt. */
+  /** Queues a definition after an instance has changed: at once if that may end a wait, and otherwise later, to renew its counts. */
   #noteChange(name: string, key: string | undefined): void {
     if (key === undefined || this.#mayEndWait(name, key)) this.#queue.add(name);
     else this.#countLater(name);
@@ -297,7 +300,7 @@ export class KindsController implements AsyncDisposable {
     this.#counting.set(name, cancel);
   }
 
-  /** Each write causes another pass. While instances keep changing, that would find new counts and write again. */
+  /** Whether a definition's status was written a moment ago. Each write causes a pass, which would find new counts and write again. */
   #isJustReported(name: string): boolean {
     const passedMs = this.#cluster.host.now().getTime() - (this.#reportedMs.get(name) ?? 0);
     return Math.abs(passedMs) < intervals.counts / 2;
@@ -310,7 +313,7 @@ function refusalOf({ blocker, runner, isEarly }: Admission): ParticipatingKind["
   return isEarly ? "early" : undefined;
 }
 
-/** Only the controller's own CRDs are cached, because those of others can be many and large. */
+/** Which objects of a kind are cached. The CRDs of others are left out, because they can be many and large. */
 function selectionOf({ kind }: GroupVersionKind): Pick<ObjectSelection, "namespace" | "labelSelector"> | undefined {
   if (kind === customResourceDefinitions.kind) return { labelSelector: crdLabel };
   return kind === controllerRevisions.kind ? { namespace: kindsNamespace } : undefined;

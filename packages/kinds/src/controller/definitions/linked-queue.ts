@@ -16,7 +16,7 @@ interface LinkedQueueOptions {
 /** A queue of definitions, in which those that are linked by nesting get one pass together. */
 export class LinkedQueue {
   readonly #options: LinkedQueueOptions;
-  /** Its keys are the names of the outermost definitions. */
+  /** The queue of passes, in which the name of the outermost definition stands for all that are linked to it. */
   readonly #queue: WorkQueue;
   readonly #queued = new Set<string>();
   /** By definition, the pass that has begun last. Links change, so two keys can lead to one definition. */

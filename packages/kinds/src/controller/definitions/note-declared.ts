@@ -12,12 +12,12 @@ import { droppedRights, unionOfRights } from "../../definition/rights.ts";
 import { nameOf } from "../../release/stored/links.ts";
 import { storedRevisions } from "../revisions.ts";
 
-/** kube-apiserver refuses every patch to some revisions of earlier releases. */
+/** The stored revisions to which kube-apiserver has refused a patch, as it does for some that earlier versions have created. */
 const unpatchable = new WeakSet<KubernetesObject>();
 
 /**
- * Notes what a definition declares on the revisions that an earlier release has stored, and on its own if it was patched.
- *
+ * Notes what a definition declares on the revisions that a version before 0.3 has stored, and on its own if it was
+ * patched.
  * @param own the revision of the definition's code, which is accepted
  */
 export async function noteDeclared(definition: KindDefinition, own: string, cluster: CachedClient): Promise<void> {

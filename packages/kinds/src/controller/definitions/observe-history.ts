@@ -18,7 +18,7 @@ export function historyAfter(stored: KindDefinition, next: DefinitionStatus, now
   const isNew = revision !== (before.revision ?? "");
   if (isNew && !lastOf("published")?.revisions.includes(revision)) add("published");
 
-  // Somebody has set the annotation by hand, or with the command of an earlier release.
+  // Somebody has set the annotation by hand, or with the command of a version before 0.3.
   const isJustWithdrawn = isLatestWithdrawn(stored) && rolloutRecordOf(stored)?.withdrawn.includes(revision) === false;
   const undo = lastOf("undone", "resumed");
   if (!isNew && isJustWithdrawn && !(undo?.event === "undone" && undo.revisions.includes(revision))) add("undone");
@@ -38,7 +38,7 @@ function stopOf({ revision, rollout }: DefinitionStatus): string | undefined {
   return stopped && (stopped.lacksProof ? "lacksProof" : stopped.reason);
 }
 
-/** A stable revision that is published again is complete once its instances have returned. */
+/** Whether the latest revision's rollout is complete. For a stable revision that is published again, its instances must have returned. */
 function isComplete({ revision = "", completedRevisions = [], rollout }: DefinitionStatus): boolean {
   return completedRevisions.at(-1) === revision && rollout?.revision === revision && rollout.isReturn !== true;
 }

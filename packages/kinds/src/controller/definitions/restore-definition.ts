@@ -46,7 +46,7 @@ export async function recoverDefinition(found: KindDefinition, cluster: CachedCl
   return { ...definition, status: { ...status, history, observedGeneration } };
 }
 
-/** A definition that was made anew from Git, or replaced, gets its annotations from the copy on its revisions. */
+/** Restores the annotations of a definition that was replaced or made anew from Git, from the copy on its revisions. */
 async function recoverAnnotations(definition: KindDefinition, cluster: CachedClient): Promise<KindDefinition> {
   const { name = "", annotations } = definition.metadata;
   if (annotations?.[rolloutAnnotation] !== undefined) return definition;
@@ -80,7 +80,7 @@ export async function saveRolloutRecord(
   }
 }
 
-/** Returns `undefined` if the server refuses, for example because the annotations are too long. The kind runs on. */
+/** Adds annotations to an object. A refusal, for example of their size, is only logged, and the result is then `undefined`. */
 async function annotate(
   object: KubernetesObject,
   added: Readonly<Record<string, string>>,

@@ -18,7 +18,7 @@ export class RetainedRights {
     this.#cluster = cluster;
   }
 
-  /** Creates the copy, which goes with the kind's CRD. The role of an earlier release does not allow that. */
+  /** Creates the copy, which goes with the kind's CRD. The controller's role of version 0.1 may not allow that. */
   async ensure(definition: KindDefinition): Promise<void> {
     const { client, signal } = this.#cluster;
     const name = definition.metadata.name ?? "";

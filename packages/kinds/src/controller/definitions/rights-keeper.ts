@@ -22,7 +22,7 @@ const rightKinds: readonly GroupVersionKind[] = [
   })),
 ];
 
-/** Under the controller's role of an earlier release, it sees no rights and keeps none. `slipway doctor` reports that role. */
+/** Puts the finalizer on each kind's account and roles. With an outdated role of its own it sees none, which `slipway doctor` reports. */
 export class RightsKeeper implements AsyncDisposable {
   readonly #cluster: CachedClient;
   readonly #rights: CachedClient;
@@ -59,7 +59,7 @@ export class RightsKeeper implements AsyncDisposable {
     }
   }
 
-  /** Call it once the definitions have been read. */
+  /** Starts the work, which must wait until the definitions have been read. */
   start(): void {
     this.#queue.start();
   }
@@ -99,7 +99,7 @@ export class RightsKeeper implements AsyncDisposable {
     return undefined;
   }
 
-  /** Kubernetes lets the controller change the finalizers of a role whose rights it lacks, but not its labels or annotations. */
+  /** Adds or removes the finalizer. Kubernetes allows that even on a role whose rights the controller lacks, unlike a change of labels. */
   async #keep(right: KubernetesObject, keeps: boolean): Promise<void> {
     if (hasRightsFinalizer(right) === keeps) return;
     try {
@@ -112,7 +112,7 @@ export class RightsKeeper implements AsyncDisposable {
     }
   }
 
-  /** The controller may list every kind of right, but not get it. */
+  /** Whether a cached right is still as the server has it. This takes a list, because the controller may not get every kind of right. */
   async #isCurrent(right: KubernetesObject): Promise<boolean> {
     const { client, signal } = this.#cluster;
     const { name, namespace, ...kind } = refOf(right);
@@ -125,7 +125,7 @@ function isDeleted({ metadata }: KubernetesObject): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 
-/** No label selects the rights of kinds, so the cache has all roles of the cluster. */
+/** Reduces a role to what the cache needs. No label selects the rights of kinds, so the cache has all roles of the cluster. */
 function withoutContent({ apiVersion, kind, metadata }: KubernetesObject): KubernetesObject {
   const { managedFields: _fields, annotations: _annotations, labels: _labels, ...rest } = metadata;
   return { apiVersion, kind, metadata: rest };

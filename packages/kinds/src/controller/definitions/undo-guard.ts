@@ -1,4 +1,4 @@
-/** An undo restores no schema and no right, so earlier code may no longer work. A ready tree that it would stall stays as it is. */
+/** Keeps a ready tree as it is if an undo would stall it. An undo restores no schema and no right, so earlier code may no longer work. */
 import { refOfChild, storedFindingsOf } from "@slipway/deploy/engine";
 import { type GroupKind, jsonEquals, type KubernetesObject, parseApiVersion, textAt } from "@slipway/objects";
 import { isLatestWithdrawn, statusOf, withdrawnOf } from "../../definition/definition-status.ts";
@@ -26,7 +26,7 @@ interface Member {
 
 type Verdict = Finding | "returns" | "unknown";
 
-/** An undo of a release withdraws its kinds one by one. A ready tree waits so long for the rest, in milliseconds. */
+/** How long a ready tree waits for the rest of an undo, which withdraws the kinds of a release one by one, in milliseconds. */
 const gatherMs = 3_000;
 /** How long the members of a tree share one verdict, in milliseconds. */
 const sharedMs = 3_000;
@@ -37,7 +37,7 @@ export class UndoGuard {
   readonly #controllerOf: (name: string) => InstanceController | undefined;
   /** By definition: what it and its linked kinds say, and when that was first seen. */
   readonly #seen = new Map<string, { readonly state: string; readonly sinceMs: number }>();
-  /** The oldest first. */
+  /** The recent verdicts on trees, the oldest first. */
   readonly #verdicts = new Map<string, { readonly verdict: Promise<Verdict>; readonly atMs: number }>();
 
   constructor(
@@ -130,7 +130,7 @@ export class UndoGuard {
     return definition && this.#controllerOf(nameOf(definition));
   }
 
-  /** A tree ends with its namespace. */
+  /** Finds an instance in the namespace of a member, beyond which its tree does not reach. */
   #beside({ instance: { metadata } }: Member, ref: GroupKind & { readonly name: string }): readonly Member[] {
     const controller = this.#controllerFor(ref);
     const instance = controller?.kind.instances.get(formatKey({ ...metadata, name: ref.name }));

@@ -3,17 +3,20 @@ import { isLatestWithdrawn, statusOf } from "../../definition/definition-status.
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { nameOf } from "../../release/stored/links.ts";
 
-/** In this time, a GitOps tool usually writes the definitions of one commit, and a server takes up a new schema. In milliseconds. */
+/**
+ * How long a revision counts as recent. A GitOps tool usually writes a commit's definitions in this time, and a server
+ * takes up their schemas.
+ */
 const recentMs = 5_000;
 
 /** Notes which revisions this leader has only just seen. A test's clock does not govern that time. */
 export class Arrivals {
   readonly #signal: AbortSignal;
   readonly #onEnd: (name: string) => void;
-  /** By definition. */
+  /** The last revision that was seen of each definition. */
   readonly #seen = new Map<string, { readonly revision: string | undefined; isRecent: boolean }>();
 
-  /** @param onEnd called with the name of a definition when its revision is no longer recent */
+  /** Takes `onEnd`, which is called with the name of a definition when its revision is no longer recent. */
   constructor(signal: AbortSignal, onEnd: (name: string) => void) {
     this.#signal = signal;
     this.#onEnd = onEnd;

@@ -5,7 +5,7 @@ import type { RolloutInstance } from "../../release/stored/instance.ts";
 
 /** Tells which changes of instances may lead to the next step of a release. A step looks at many, so it must not follow each. */
 export class AwaitedInstances {
-  /** Each as `definition key`. */
+  /** The instances whose changes matter to the release, each as `definition key`. */
   readonly #concerned = new Set<string>();
   readonly #pending = new Map<string, (instance: RolloutInstance) => boolean>();
   /** The keys of the instances whose actions are waited for. */
@@ -41,7 +41,10 @@ export class AwaitedInstances {
     for (const tree of trees) for (const each of [...tree, ...tree[0].ancestors]) this.#concerned.add(idOf(each));
   }
 
-  /** @param instance as it is now; `undefined` if it is gone */
+  /**
+   * Notes the change of an instance, and says whether it may lead to the next step.
+   * @param instance its present state, or `undefined` if it is gone
+   */
   mayAdvance(name: string, key: string, instance: RolloutInstance | undefined): boolean {
     const id = `${name} ${key}`;
     if (this.#acting.has(key) && instance?.action === undefined) return true;

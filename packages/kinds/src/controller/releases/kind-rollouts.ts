@@ -15,17 +15,20 @@ const firstLookMs = 5_000;
 /** What a leader knows about the rollouts of one kind beyond the status, and the work that a step needs from that kind. */
 export class KindRollouts {
   readonly controller: InstanceController;
-  /** Until then, the statuses of the instances may be those that an earlier leader has left. */
+  /** The time until which the statuses of the instances may still be those that an earlier leader has left. */
   informedMs: number | undefined;
   #effects = new RevisionEffects("");
-  /** The last status that was stored without its record of the release, which the CRD of an earlier release drops. */
+  /** The last status that was stored without its record of the release, which the CRD of version 0.1 drops. */
   #dropped: RolloutStatus | undefined;
 
   constructor(controller: InstanceController) {
     this.controller = controller;
   }
 
-  /** @param mayCheck whether the scheduler may ask about instances that this leader has not checked */
+  /**
+   * What the scheduler needs to know about this kind.
+   * @param mayCheck whether the scheduler may ask about instances that this leader has not checked
+   */
   factsOf(definition: KindDefinition, { latest, stable }: KindRevisions, mayCheck: boolean): KindFacts {
     const { instances: cache, options } = this.controller.kind;
     const status = statusOf(definition);
@@ -63,7 +66,7 @@ export class KindRollouts {
     return result.failures;
   }
 
-  /** Comes before the check's result is stored. From then on, the passes look after the unique values. */
+  /** Reserves the unique values that the latest revision marks, before its check is stored. From then on, the passes look after them. */
   async reserve({ status, kind }: KindWrite, revisions: KindRevisions, isObsolete: () => boolean): Promise<void> {
     const isOver = kind.isWithdrawn || status.stopped?.reason === "RevisionRejected";
     if (isOver) this.controller.reservedFor = "";

@@ -12,7 +12,7 @@ export class NamespaceCache {
   readonly find: FindNamespace = (name) => this.store.get("", name)?.metadata;
 
   constructor({ client, host, signal }: CachedClient) {
-    // The roles of early releases do not allow this watch. A rollout that needs it says so.
+    // The roles of early versions do not allow this watch. A rollout that needs it says so.
     const quiet = { ...host, logError: () => {} };
     this.#cluster = new CachedClient({
       client,

@@ -4,7 +4,7 @@ import type { RolloutRecord } from "../../definition/rollout-record.ts";
 import type { InstanceCache } from "../../instances/cache/instance-cache.ts";
 import { backupRecordOf } from "../../release/stored/backup.ts";
 
-/** Making the record of a rollout sorts all instances. It counts a wave as moved, so it is kept while only that wave moves. */
+/** Keeps a kind's backup record while only one wave moves. The record counts that wave as moved, and making it sorts all instances. */
 export class RecordCache {
   readonly #instances: InstanceCache;
   #kept: { readonly inputs: string; readonly record: RolloutRecord } | undefined;

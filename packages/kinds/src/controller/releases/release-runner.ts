@@ -32,13 +32,13 @@ export interface StepResult {
 
 /** What one step works with. */
 interface StepContext {
-  /** By the name of the definition. Each kind comes after those that it nests. */
+  /** The linked kinds by the names of their definitions, each after those that it nests. */
   readonly participants: ReadonlyMap<string, ParticipatingKind>;
-  /** All of the cluster. */
+  /** All definitions of the cluster. */
   readonly definitions: readonly KindDefinition[];
-  /** Says so if a linked kind is not among them yet. */
+  /** The outcome to report while a linked kind has not been read yet. */
   readonly unread: ReconcileOutcome | undefined;
-  /** Ends a long check early. */
+  /** Whether a definition has changed since the step began, which ends a long check early. */
   readonly isObsolete: () => boolean;
 }
 
@@ -52,10 +52,10 @@ interface Checked extends Pick<KindFacts, "check"> {
 export class ReleaseRunner {
   readonly #namespaces: NamespaceCache;
   readonly #arrivals: Arrivals;
-  /** By definition, for its release. */
+  /** By definition, the instances that its release waits for. */
   readonly #awaited = new Map<string, AwaitedInstances>();
 
-  /** @param wake called with the name of a definition that needs a step */
+  /** Takes `wake`, which is called with the name of a definition that needs a step. */
   constructor(namespaces: NamespaceCache, signal: AbortSignal, wake: (name: string) => void) {
     this.#namespaces = namespaces;
     this.#arrivals = new Arrivals(signal, wake);
@@ -185,7 +185,7 @@ function participantOf({ name }: Kind, { participants }: StepContext): Participa
   return participants.get(name) as ParticipatingKind; // the kinds are made from them
 }
 
-/** A nested kind is linked, so its caches are at hand. */
+/** Finds nested kinds for a check among the linked ones, whose caches are at hand. */
 function nestedAmong({ participants }: StepContext): FindNested {
   return async (ref) => {
     const found = [...participants.values()].find(

@@ -39,8 +39,9 @@ export class RevisionEffects {
   }
 
   /**
-   * An edit may alter what the revision changes in an instance that has yet to move. And what a check has found in an instance
-   * that was not ready, or had more to say, may have been unfinished work of its present revision, so it holds only until that ends.
+   * Forgets the checks that no longer apply to instances which have yet to move. An edit may alter what the revision
+   * changes. And in an instance that was not ready or had findings, a check may have seen only unfinished work of its
+   * present revision.
    */
   forgetOutdated(instances: readonly RolloutInstance[]): void {
     for (const instance of instances) {

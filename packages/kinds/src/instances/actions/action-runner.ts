@@ -54,7 +54,10 @@ export class ActionRunner {
     this.objects = new HookObjects({ ...context, waitedMs: this.#sinceMs(this.running?.startTime) });
   }
 
-  /** @throws {SlipwayError} `DATA_FORMAT_TOO_NEW` */
+  /**
+   * The instance's record of actions, with the requests that have come since it was stored.
+   * @throws {SlipwayError} `DATA_FORMAT_TOO_NEW`
+   */
   get record(): ActionRecord {
     const record = actionRecordOf(this.#context.writer.instance);
     if (record !== undefined) return record;
@@ -72,7 +75,10 @@ export class ActionRunner {
     return this.advance(steps);
   }
 
-  /** @param repeatInMs present if the run has no result. That of a release then leaves no trace. */
+  /**
+   * Records the end of a run, and leaves an Event.
+   * @param repeatInMs present if the run has no result. A run that a release has asked for then leaves no trace.
+   */
   async end(run: RecordedRun, failure?: string, repeatInMs?: number): Promise<undefined> {
     const { secrets, kind } = this.#context;
     const message = failure && shorten(secrets.mask(failure), 500).toWellFormed();
@@ -148,7 +154,7 @@ export class ActionRunner {
     }
   }
 
-  /** What has been started may finish, although the render has dropped it since. */
+  /** The step of a started object that the render has dropped since, so that it may still finish. */
   #unrendered({ id, isStarted }: RecordedRun, key: ObjectKey): ActionStep | undefined {
     const live = this.objects.at(key);
     if (live === undefined || !(isStarted || runOf(live, this.#context.parent.object)?.id === id)) return undefined;

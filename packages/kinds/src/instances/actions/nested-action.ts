@@ -7,7 +7,7 @@ import { isManagedBy } from "../../record/owners.ts";
 import type { PassContext } from "../context.ts";
 import type { Wait } from "../timing.ts";
 
-/** Passes a request on, under an id that is the same in each attempt. Returns `undefined` once it has succeeded. */
+/** Passes a request on to a nested instance, under an id that is the same in each attempt. Returns `undefined` once it has succeeded. */
 export async function advanceNestedAction(
   run: RecordedRun,
   ref: ObjectRef,

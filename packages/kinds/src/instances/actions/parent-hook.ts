@@ -18,12 +18,12 @@ import { stepsOfAction } from "./action-steps.ts";
 const annotation = "slipway/parent-hook";
 const format = 1;
 
-/** A parent that is paused or gone does not remove its note, which therefore lapses so long after its deadline. */
+/** How long after its deadline a note lapses, because a parent that is paused or gone does not remove it. */
 const lapseMs = 3_600_000;
 
 export const parentHookWait: Wait = { message: "it starts when the hook of its parent has finished", hasFailed: false };
 
-/** Whether a hook of its parent is due or running. */
+/** Whether a hook of an instance's parent is due or running. */
 export function awaitsParentHook(instance: KubernetesObject, now: Date): boolean {
   const note = jsonAnnotationOf(instance, annotation);
   if (note?.format !== format || note.uid !== instance.metadata.uid) return false;
@@ -61,7 +61,7 @@ export async function withdrawHook(context: PassContext): Promise<void> {
   }
 }
 
-/** A hook does not fail because admission refuses the note. */
+/** Writes or removes the note on a nested instance. A refusal by admission is ignored, so that the hook does not fail. */
 async function writeNote(live: KubernetesObject, note: string | undefined, context: PassContext): Promise<void> {
   const { client, signal } = context;
   const { [annotation]: _, ...others } = live.metadata.annotations ?? {};

@@ -24,7 +24,7 @@ import { awaitsParentHook, parentHookWait } from "./parent-hook.ts";
 import { renderedVerifications, VerificationRunner } from "./run-verifications.ts";
 import { tidyActions } from "./tidy-actions.ts";
 
-/** Whether it is the turn of an action, which may only pass its request on to nested instances. */
+/** Whether an action may begin now. With `isNested`, it only passes its request on to nested instances. */
 export type MayBeginAction = (isNested: boolean) => Promise<boolean>;
 
 export async function runActions(
@@ -66,7 +66,7 @@ export async function runActions(
   };
 }
 
-/** One run begins in a pass at most. Its record causes the next pass. */
+/** Begins the next requested run. A pass begins one at most, and its record causes the next pass. */
 async function beginNext(
   runner: ActionRunner,
   judged: JudgedChildren,
@@ -90,7 +90,7 @@ async function beginNext(
   return runner.begin(run, steps);
 }
 
-/** A failed change may have left out children that the action uses. */
+/** Whether the children that a step uses are there. A failed change may have left some out. */
 function hasNeeds({ target, isNested }: ActionStep, { plan, live, readiness }: WrittenChildren): boolean {
   const own = live.get(target.key);
   if (isNested) return own !== undefined && isInstance(own);

@@ -36,7 +36,7 @@ export class VerificationRunner {
     this.#request = isAsReported(context) ? context.verifying?.request : undefined;
   }
 
-  /** What the status is to say, with the runs that have ended in this pass. */
+  /** The verifications as the status is to have them, with the runs that have ended in this pass. */
   get all(): readonly Verification[] {
     const { host, verifying } = this.#context;
     const [request, nowMs] = [this.#request, host.now().getTime()];
@@ -72,7 +72,7 @@ export class VerificationRunner {
     return this.#runner.advance(typeof steps === "string" ? [] : steps);
   }
 
-  /** Begins one run at most. */
+  /** Begins the next verification that the release has asked for, if one is due. */
   async beginNext(): Promise<Wait | undefined> {
     const [runner, request, all, { host, parent }] = [this.#runner, this.#request, this.all, this.#context];
     if (request === undefined) return undefined;
@@ -91,7 +91,7 @@ export class VerificationRunner {
     return runner.begin(run, steps);
   }
 
-  /** Returns a text if the verification cannot pass. */
+  /** The steps of a verification, from the latest revision if the instance's own lacks it, or a text that says why it cannot pass. */
   async #stepsOf(name: string): Promise<readonly ActionStep[] | string> {
     const own = stepsOfAction(name, this.#context);
     if (own.length > 0) return own;
@@ -109,7 +109,7 @@ export class VerificationRunner {
     return missing ? `it needs ${formatReference(missing.ref)}, which comes with the new revision` : steps;
   }
 
-  /** The instance stays ready, and says which verifications have failed in their last runs. */
+  /** A finding for each verification whose last run has failed. The instance stays ready. */
   get findings(): Findings {
     return this.all.flatMap(({ name, form }) => {
       const last = this.#runner.record.runs.findLast((run) => run.action === name && hasEnded(run));
@@ -138,7 +138,7 @@ export function renderedVerifications({ rendered, parent, revision }: PassContex
   ];
 }
 
-/** A request is about the instance that the release has seen. An edit or an undo may have come since. */
+/** Whether the instance is still as the release has seen it in its status. An edit or an undo may have come since. */
 function isAsReported({ parent: { object }, revision }: PassContext): boolean {
   return (
     conditionOf(object, "Ready")?.observedGeneration === object.metadata.generation &&

@@ -5,14 +5,17 @@ import { diagnosisMs, type Wait } from "../timing.ts";
 
 /** What a step of an action waits for, or why it has failed. */
 export interface StepWait extends Wait {
-  /** Present if a failure says nothing about the instance. A release repeats its run after so many milliseconds. */
+  /** When a release repeats the run, in milliseconds from now. It is present only if the failure says nothing about the instance. */
   readonly repeatInMs?: number | undefined;
 }
 
-/** A quota counts the previous Job, and the pods that a rollout has replaced, for a moment. */
+/** How long a run waits for a full quota, and when it is repeated. A quota counts the previous Job and replaced pods for a moment. */
 const quotaMs = { patience: 15_000, repeat: 30_000 } as const;
 
-/** @param runMs how long ago the run began */
+/**
+ * Ends the wait of a verification that is past its deadline, or that a quota keeps refusing.
+ * @param runMs how long ago the run began
+ */
 export function limitVerification(wait: StepWait, runMs: number, deadlineMs: number, now: Date): StepWait {
   const { live, message } = wait;
   // Kubernetes says only in an Event that a quota has refused the pod of a Job.

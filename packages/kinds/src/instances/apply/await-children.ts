@@ -10,7 +10,7 @@ import { listsAllChildren } from "../render/extent.ts";
 import { diagnosisMs, unwatchedFinding, type Wait } from "../timing.ts";
 import type { WrittenChildren } from "./write-children.ts";
 
-/** The children of a pass once each is judged. */
+/** The children of a pass, once the readiness of each is judged. */
 export interface JudgedChildren extends WrittenChildren {
   /** The child that keeps the instance from being ready. */
   readonly waitingFor: Wait | undefined;

@@ -36,9 +36,9 @@ interface Verdict {
   readonly live?: KubernetesObject;
   readonly notes?: Notes;
   readonly hasLostReport?: boolean;
-  /** Whether it is a workload that is not ready while its pods keep crashing. One with a rule of the author is not. */
+  /** Whether the child is a workload that is not ready while its pods keep crashing. One with a rule of the author is not. */
   readonly mustRun?: boolean;
-  /** Whether it is a claim that waits to be bound, and has no rule of the author. */
+  /** Whether the child is a claim that waits to be bound, and has no rule of the author. */
   readonly isUnbound?: boolean;
   /** When the verdict expires, in milliseconds from now. */
   readonly recheckMs?: number | undefined;
@@ -93,7 +93,7 @@ export class ChildReadiness {
     return this.#verdicts.get(key)?.notes;
   }
 
-  /** Notes a Job that was cleaned up, or a child that is marked not to be created. */
+  /** Counts as ready a Job that was cleaned up, or a child that is marked not to be created. */
   excuse(key: ObjectKey): void {
     this.#verdicts.set(key, { readiness: { state: "ready", message: "" } });
   }
@@ -130,7 +130,10 @@ export class ChildReadiness {
     }
   }
 
-  /** @param entry what the pass records about the child */
+  /**
+   * Judges whether a child that is in its wanted state is ready.
+   * @param entry what the pass records about the child
+   */
   judge(change: Change, live: KubernetesObject, entry: RecordEntry): void {
     const { key, ref } = change.target;
     const { parent, cause, host } = this.#context;
@@ -196,7 +199,10 @@ export class ChildReadiness {
     }
   }
 
-  /** @param leaving children whose predecessors are still being deleted */
+  /**
+   * Finds the child that the instance waits for, and why. A failed one comes first.
+   * @param leaving children whose predecessors are still being deleted
+   */
   async findWait(targets: readonly Target[], [leaving]: readonly Target[]): Promise<Wait | undefined> {
     const { reader, waitedMs = 0, signal } = this.#context;
     const diagnoses = waitedMs >= diagnosisMs;
@@ -231,7 +237,7 @@ function earliestOf(delaysMs: readonly (number | undefined)[]): number | undefin
   return pending.length === 0 ? undefined : Math.min(...pending);
 }
 
-/** The parent has changed the child's spec: in this pass, or in one that ended before it could record that. */
+/** Whether the parent has changed the child's spec: in this pass, or in one that ended before it could record that. */
 function hasNewSpec(change: Change, entry: RecordEntry, before: ChildRecord | undefined): boolean {
   if (change.action === "change" || change.action === "adopt") {
     if (change.live.metadata.generation !== entry.generation) return true;

@@ -21,7 +21,7 @@ export class ContestedFields {
     }
   }
 
-  /** The finding while the controller backs off. */
+  /** The finding to report while the controller backs off. */
   verdict(nowMs: number): Finding | undefined {
     return this.#verdict !== undefined && nowMs < this.#verdict.untilMs ? this.#verdict.finding : undefined;
   }

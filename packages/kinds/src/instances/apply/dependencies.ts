@@ -26,7 +26,10 @@ export interface UnreadyDependency {
   readonly isJob: boolean;
 }
 
-/** Nothing is created before what it needs. A fix still waits for its Jobs, since new code must not run before its migration. */
+/**
+ * Whether a write waits for a dependency that is not ready. Nothing is created before what it needs. A fix still waits
+ * for its Jobs, since new code must not run before its migration.
+ */
 export function waitsFor({ isDirect, isJob }: UnreadyDependency, purpose: WritePurpose, exists: boolean): boolean {
   if (purpose === "change") return true;
   return isDirect && (!exists || purpose === "repair" || (purpose === "fix" && isJob));
@@ -64,7 +67,7 @@ export function waitsForDependency(change: Change, { plan, readiness, context }:
   );
 }
 
-/** A rollback leads to code that works, from code that works, so it keeps the order like any change. */
+/** Says why a child is written. A rollback leads from working code to working code, so it keeps the order like any change. */
 export function purposeOf(direction: Direction, wasDown: DownReason, child: ChildState): WritePurpose {
   if (direction === "undo") return "undo";
   if (wasDown === "broken") return "fix";

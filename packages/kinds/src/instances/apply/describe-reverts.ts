@@ -30,8 +30,9 @@ export function describeReverts(drift: readonly Drift[], written: WrittenChildre
 }
 
 /**
- * A removal causes no conflict, and the server does not record who has made it. If a write leads to the recorded fingerprint,
- * the render is as it was, so the fields that the write has regained were taken away.
+ * Describes the fields that somebody had removed from a child, and that the pass has set back. A removal causes no
+ * conflict, and the server does not record who has made it. If a write leads to the recorded fingerprint, the render is
+ * as it was, so the fields that the write has regained were taken away.
  */
 function describeRemovals(change: Change, drift: readonly Drift[], written: WrittenChildren): readonly string[] {
   const { plan, live, entries, context } = written;
@@ -55,7 +56,7 @@ function describeRemovals(change: Change, drift: readonly Drift[], written: Writ
   );
 }
 
-/** Whoever changes the key of an item, such as a port's number, holds another item, which has had to give way. */
+/** The manager that had replaced an item of a list by changing its key, such as a port's number. */
 function findReplacer(item: TreePath, before: KubernetesObject, after: KubernetesObject): string | undefined {
   const list = item.slice(0, -1);
   const isGone = (step: string): boolean => step.startsWith("k:") && valueAtPath(after, [...list, step]) === undefined;

@@ -6,11 +6,11 @@ import type { RecordEntry } from "@slipway/deploy/engine";
 export interface WriteFacts {
   readonly action: Change["action"];
   readonly recorded: Pick<RecordEntry, "isComplete"> | undefined;
-  /** Whether a hook, a running Job or a child that it depends on has to finish first. */
+  /** Whether a hook, a running Job or a child that this one depends on has to finish first. */
   readonly waits: boolean;
-  /** `taken`: somebody else has the name of a child. */
+  /** How the instance's other children have fared. With `taken`, somebody else has the name of one. */
   readonly others: "accepted" | "refused" | "taken";
-  /** The children that it uses and whose own changes are put off. */
+  /** The children that this one uses and whose own changes are put off. */
   readonly deferredUses: readonly { readonly exists: boolean; readonly isRefused: boolean }[];
 }
 

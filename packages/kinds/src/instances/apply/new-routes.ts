@@ -1,4 +1,7 @@
-/** A route of the Gateway API that names no existing Gateway gets no status. Silence must not pass for readiness where it replaces something. */
+/**
+ * Decides when a new route is ready. A route of the Gateway API that names no existing Gateway gets no status. Silence
+ * must not pass for readiness where it replaces something.
+ */
 
 import { type ReadinessRule, readinessOf } from "@slipway/deploy";
 import { refOfChild, waiting } from "@slipway/deploy/engine";
@@ -34,7 +37,7 @@ export class NewRoutes {
     this.#replaced = dropped.find(({ ref }) => isIngressOrRoute(ref))?.ref;
   }
 
-  /** A route is new until it works. */
+  /** Whether a child is a new route, which it stays until it works. */
   has(ref: ObjectRef, live?: KubernetesObject): boolean {
     if (!isRoute(ref) || (live && isAccepted(live) && readinessOf(live).state === "ready")) return false;
     const record = this.#recorded.get(formatObjectKey(ref));

@@ -20,7 +20,7 @@ export async function findPredecessors(plan: PassPlan, context: PassContext): Pr
   return found;
 }
 
-/** A Job with a new name succeeds the dropped ones whose containers have the same names. */
+/** The Jobs that a Job succeeds: the one that it replaces, or for a new name the dropped ones whose containers have the same names. */
 function predecessorsOf(change: Change, { dropped }: PassPlan): readonly KubernetesObject[] {
   if (change.action !== "create") return change.action === "recreate" ? [change.live] : [];
   const containersOf = (job: KubernetesObject): unknown[] =>

@@ -1,4 +1,4 @@
-/** No apply removes a field whose manager a restore has lost. It may be somebody else's, so it is named and left. */
+/** Finds the fields whose manager a restore has lost, which no apply removes. They may be somebody else's, so they are named and left. */
 
 import { recordedUid } from "@slipway/deploy/engine";
 import {
@@ -32,7 +32,10 @@ import type { PassContext } from "../context.ts";
 import { maxSharedFields } from "../plan/applied-values.ts";
 import type { WrittenChildren } from "./write-children.ts";
 
-/** Records such fields of the applied children. A child is searched when the instance first finds it, and for as long as it has any. */
+/**
+ * Records the unmanaged fields of the applied children. A child is searched when the instance first finds it, and for
+ * as long as it has any.
+ */
 export async function noteUnmanagedFields(written: WrittenChildren): Promise<WrittenChildren> {
   const { plan, context } = written;
   const entries = new Map(written.entries);
@@ -71,7 +74,10 @@ function findUnmanaged(live: KubernetesObject, body: KubernetesObject): readonly
     .filter((path) => path.join() !== "f:spec,f:replicas"); // an autoscaler manages them only once it has changed them
 }
 
-/** A field of which nothing is managed counts as a whole, unless it only collects what different managers may add. */
+/**
+ * The paths of the unmanaged fields within a value. A field of which nothing is managed counts as a whole, unless it
+ * only collects what different managers may add.
+ */
 function unmanagedIn(value: JsonValue | undefined, managed: FieldTree | undefined, path: TreePath): TreePath[] {
   if (value === undefined || (managed !== undefined && Object.keys(managed).length === 0)) return [];
   const isCollection = isJsonObject(value) && /^f:(?:annotations|data|labels|metadata|spec)$/.test(path.at(-1) ?? "");

@@ -23,7 +23,7 @@ import { waitsForDependency } from "./dependencies.ts";
 import { mayWrite, type WriteFacts } from "./may-write.ts";
 import { findPredecessors, type Predecessors } from "./predecessors.ts";
 
-/** Present if a `pre-` hook is pending: whether a child has to wait for it. */
+/** Whether a child has to wait for a `pre-` hook. It is absent if no such hook is pending. */
 type AwaitsHook = ((child: ObjectKey) => boolean) | undefined;
 
 /** What the writes of a pass have left. */
@@ -39,9 +39,9 @@ export interface WrittenChildren {
   readonly entries: ReadonlyMap<ObjectKey, ChildEntry>;
   /** The children whose change is left to a later pass. */
   readonly deferred: ReadonlySet<ObjectKey>;
-  /** Those among them whose predecessors are being deleted. */
+  /** The deferred children whose predecessors are being deleted. */
   readonly leaving: readonly Target[];
-  /** Those of the plan, and those that the writes have met. */
+  /** The problems that the plan has found, and those that the writes have met. */
   readonly problems: readonly ChildProblem[];
 }
 
@@ -151,12 +151,12 @@ async function writeChild(change: Change, writing: Writing): Promise<void> {
   settle(written);
 }
 
-/** With its uid, an apply fails instead of changing or creating another object of the same name. */
+/** Adds the live uid to a change, so that its apply fails instead of changing or creating another object of the same name. */
 function withPrecondition(change: Extract<Change, { action: "change" | "adopt" }>): typeof change {
   return { ...change, body: { ...change.body, metadata: { ...change.body.metadata, uid: change.live.metadata.uid } } };
 }
 
-/** Call this before a child's spec is changed. If the child is an instance, it learns whether the change is a tenant's edit, or new code. */
+/** Tells a nested instance whether the coming change of its spec is a tenant's edit or new code. Call it before that change. */
 async function markEdit(child: KubernetesObject, isTenants: boolean, context: PassContext): Promise<void> {
   const { options, state } = context.kind;
   const { childClient, signal } = options;

@@ -37,7 +37,10 @@ function labelledIdOf(packed: KubernetesObject | undefined): string | undefined 
 }
 
 export interface ChildListener {
-  /** @param deleted the last state of the object, if the change is its deletion */
+  /**
+   * An object of an instance has appeared, changed or gone.
+   * @param deleted the last state of the object, if the change is its deletion
+   */
   changed(instanceId: string, deleted: KubernetesObject | undefined): void;
   /** A child that may have unique values has appeared or changed. */
   marked?(child: KubernetesObject): void;
@@ -56,15 +59,15 @@ interface Place {
 interface Watched {
   readonly resource: string;
   readonly store: InformerStore;
-  /** By namespace, then by name. */
+  /** Where each object is filed, by namespace and then by name. */
   readonly places: Map<string, Map<string, Place>>;
 }
 
 /** What {@link ChildCache.assume} was given. */
 interface Assumed {
-  /** The instance's. A copy that is restored elsewhere asks under the same id, but for its own namespace. */
+  /** The instance's namespace. A copy that is restored elsewhere asks under the same id, but for its own namespace. */
   readonly namespace: string | undefined;
-  /** Packed, by uid. */
+  /** The packed objects, by uid. */
   readonly objects: Map<string | undefined, KubernetesObject>;
 }
 
@@ -72,10 +75,10 @@ interface Assumed {
 export class ChildCache {
   readonly #stores = new Map<string, Watched>();
   readonly #byInstance = new Map<string, readonly Place[]>();
-  /** By instance. */
+  /** The objects that take the place of the watched ones, by the id of their instance. */
   readonly #assumed = new Map<string, Assumed>();
 
-  /** @param cluster selects by the kind's label, and has {@link packChild} as its transform */
+  /** Watches the resources. `cluster` must select by the kind's label, and have {@link packChild} as its transform. */
   constructor(cluster: CachedClient, resources: readonly ApiResource[], listener: ChildListener) {
     for (const resource of resources) {
       const { group, version, kind } = resource;
@@ -104,7 +107,7 @@ export class ChildCache {
     return [...this.#stores.values()].every(({ store }) => store.isComplete);
   }
 
-  /** Whether it has all objects that the kind has the right to see. */
+  /** Whether the cache has all objects that the kind has the right to see. */
   get hasAllVisible(): boolean {
     return [...this.#stores.values()].every(({ store }) => store.isComplete || store.isForbidden);
   }
@@ -117,7 +120,7 @@ export class ChildCache {
     return this.packedOf(parent).map(unpack);
   }
 
-  /** As {@link of}, with only their names and versions readable. */
+  /** The same objects as {@link of}, with only their names and versions readable. */
   packedOf({ labels, object: { metadata } }: Parent): readonly KubernetesObject[] {
     const id = labels[instanceLabel] ?? "";
     const assumed = this.#assumed.get(id);

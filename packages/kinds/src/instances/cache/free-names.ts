@@ -5,17 +5,17 @@ import type { RunningKind } from "./running-kind.ts";
 
 export type WasNameFree = (ref: ObjectRef) => Promise<boolean>;
 
-/** A list costs as much as its namespace holds. It is made for at least so many instances, and this share of those there. */
+/** How many new instances, and what share of those in the namespace, make a list worth its cost, which grows with the namespace. */
 const minimum = { instances: 3, share: 0.05 } as const;
 
-/** Listing so many objects costs about as much as one get. A longer list, as of other people's Secrets, is given up. */
+/** How many listed objects cost about as much as one get. A longer list, as of other people's Secrets, is given up. */
 const itemsPerGet = 70;
 
 export class FreeNames {
   readonly #kind: RunningKind;
   /**
-   * By the cached state of an instance, so that an edit ends its part in a list: that must begin after the state was seen.
-   * `undefined` once the state has had a pass.
+   * The shared check of each new instance, or `undefined` once it has had a pass. The key is its cached state, so that
+   * an edited instance does not use a list from before the edit.
    */
   readonly #checks = new WeakMap<KubernetesObject, WasNameFree | undefined>();
 

@@ -31,11 +31,11 @@ export class GrantStore {
   readonly #cluster: CachedClient;
   readonly #objects: InformerStore;
   readonly #listener: GrantListener;
-  /** By value, like the members below. */
+  /** The grants by their values, which are also the keys of the waiters and updates below. */
   readonly #grants = new Map<string, Grant>();
   readonly #waiters = new Map<string, Map<string, InstanceName>>();
   readonly #updates = new Map<string, Promise<unknown>>();
-  /** A write has failed, and may have been stored all the same. */
+  /** The values whose last write has failed, and may have been stored all the same. */
   readonly #doubtful = new Set<string>();
   readonly #vacantSinceMs = new Map<string, number>();
   readonly #valuesById = new Map<string, Set<string>>();
@@ -55,7 +55,10 @@ export class GrantStore {
     return this.#grants.values();
   }
 
-  /** @param id the label of an instance's children */
+  /**
+   * The values that are granted to an instance.
+   * @param id the label of an instance's children
+   */
   valuesOf(id: string): readonly string[] {
     return [...(this.#valuesById.get(id) ?? [])];
   }
@@ -66,7 +69,7 @@ export class GrantStore {
     else this.#waiters.set(value, (this.#waiters.get(value) ?? new Map()).set(instanceLabelOf(instance), instance));
   }
 
-  /** When a value's grant was first missed; `undefined` if this controller has released it. */
+  /** When a value's grant was first missed; `undefined` if this controller has deleted it. */
   missedSinceMs(value: string): number | undefined {
     if (!this.#vacantSinceMs.has(value)) this.#noteVacant(value, this.#cluster.host.now().getTime());
     return this.#vacantSinceMs.get(value) || undefined;
@@ -119,7 +122,7 @@ export class GrantStore {
     this.#index(value);
   }
 
-  /** It lists, because the controller has no right to get. */
+  /** Reads a grant from the cluster again. It lists, because the controller has no right to get. */
   async #refresh(value: string): Promise<void> {
     const [{ client, signal }, cached] = [this.#cluster, this.#objectOf(value)];
     const fieldSelector = `metadata.name=${grantNameOf(value)}`;

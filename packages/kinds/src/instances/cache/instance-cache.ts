@@ -8,9 +8,9 @@ import { RevisionIndex } from "./revision-index.ts";
 
 /** What is known about an instance without unpacking it. Whatever looks at all instances uses only this. */
 export type InstanceSummary = Readonly<RolloutInstance> & {
-  /** That of its `Ready` condition, whichever spec it is about; `""` before the first pass. */
+  /** The reason of the instance's `Ready` condition, whichever spec it is about; `""` before the first pass. */
   readonly reason: string;
-  /** As its status says, whichever spec that is about. */
+  /** Whether the instance's status says that it is stalled, whichever spec that is about. */
   readonly isStalled: boolean;
   /** The failing conditions of its children. @default none */
   readonly failing?: readonly { readonly condition: string; readonly reason: string }[] | undefined;
@@ -42,7 +42,7 @@ export class InstanceCache {
   readonly #store: InformerStore;
   readonly #unready = new Set<string>();
 
-  /** @param store is empty, has {@link packInstance} as its transform, and takes writes only through {@link wrote} */
+  /** Wraps a store that is empty, has {@link packInstance} as its transform, and takes writes only through {@link wrote}. */
   constructor(store: InformerStore) {
     this.#store = store;
     store.onChange((packed) => this.#index(summaryOf(packed).key));
@@ -57,7 +57,7 @@ export class InstanceCache {
     return this.#unready;
   }
 
-  /** The listener gets the state that the watch has reported. The cache may hold a later one, or none. */
+  /** Calls the listener with each state that the watch reports. The cache may hold a later one, or none. */
   onChange(listener: (key: string, packed: KubernetesObject) => void): void {
     this.#store.onChange((packed) => listener(formatKey(packed.metadata), packed));
   }
@@ -67,7 +67,7 @@ export class InstanceCache {
     return packed && unpack(packed);
   }
 
-  /** @param keys those that do not exist are left out. @default all */
+  /** The summaries of all instances, or of those among `keys` that exist. */
   summaries(keys?: readonly string[]): readonly InstanceSummary[] {
     return (keys?.flatMap((key) => this.packed(key) ?? []) ?? this.#store.all()).map(summaryOf);
   }
@@ -77,7 +77,7 @@ export class InstanceCache {
     return this.packedAt(namespace, name);
   }
 
-  /** The cached state itself, which any change replaces. */
+  /** The cached state of an instance. Any change replaces this object, so it can serve as a key. */
   packedAt(namespace: string, name: string): KubernetesObject | undefined {
     return this.#store.get(namespace, name);
   }
@@ -92,7 +92,7 @@ export class InstanceCache {
     this.#index(formatKey(instance.metadata));
   }
 
-  /** Reads the store again, because it ignores a state that is older than the one it has. */
+  /** Files an instance by its readiness and revision. It reads the store again, which ignores a state older than the one it has. */
   #index(key: string): void {
     const packed = this.packed(key);
     if (packed === undefined || summaryOf(packed).isReady) this.#unready.delete(key);

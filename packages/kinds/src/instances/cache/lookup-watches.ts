@@ -4,7 +4,7 @@ import { followObjects, refOf } from "@slipway/objects/cluster";
 import { type WatchFailure, watchFailureOf } from "./watch-failure.ts";
 
 export interface WatchedResource extends ApiResource {
-  /** @default all */
+  /** The namespace to watch. @default all */
   readonly namespace?: string | undefined;
 }
 
@@ -87,8 +87,7 @@ export class LookupWatches {
   }
 
   /**
-   * Call it before reading, so that no change is missed.
-   *
+   * Notes that an instance reads an object or a list. Call it before the read, so that no change is missed.
    * @param ref for a list, without a name, and without a namespace if it spans all
    */
   add(instanceKey: string, ref: ObjectRef, selector?: LabelSelector): void {
@@ -122,7 +121,10 @@ export class LookupWatches {
     await Promise.all(this.#watches.values());
   }
 
-  /** @param states the object's labels after and before a change */
+  /**
+   * The keys of the instances that have looked an object up, or whose lists select it.
+   * @param states the object's labels after and before a change
+   */
   #readersOf(ref: Omit<ObjectRef, "version">, states: readonly Labels[]): ReadonlySet<string> {
     const keys = new Set(this.#readers.get(placeOf(ref))?.keys());
     for (const namespace of new Set([ref.namespace, ""])) {

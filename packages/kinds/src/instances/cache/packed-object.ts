@@ -1,18 +1,17 @@
 /** Objects wait in a cache as JSON text, which takes a fraction of the memory of their parsed form. Nothing is left out. */
 import { BoundedCache, formatJson, type JsonValue, type KubernetesObject, parseJson } from "@slipway/objects";
 
-/** The text is cut before these members. What follows is often the same in an instance's children, or in all instances. */
+/** The fields before which the text is cut into pieces. What follows is often the same in an instance's children, or in all instances. */
 const cuts = /,"(?:labels|managedFields|data|spec|status|conditions)":/g;
 
-/** Keeps the cost of a text with many such members small. */
+/** The most pieces of one text, which keeps the cost of a text with many such fields small. */
 const maxPieces = 10;
 
-/** Recent pieces by themselves, so that equal ones share their memory. */
+/** The recent pieces, kept so that equal ones share their memory. */
 const recentPieces = new BoundedCache<string>(2 ** 19);
 
 /**
- * Keeps beside the text what a cache needs to file the object.
- *
+ * Packs an object as text, and keeps beside it what a cache needs to file it.
  * @param summary what can be read without unpacking
  */
 export function pack(object: KubernetesObject, summary: JsonValue | undefined): KubernetesObject {
@@ -28,7 +27,7 @@ export function unpack({ content }: KubernetesObject): KubernetesObject {
   return (Array.isArray(content) ? parseJson(content.join(""), { duplicates: "last" }) : content) as KubernetesObject; // as it was packed
 }
 
-/** Returns `false` if no key or value of the object contains this text, which has no character that JSON escapes. */
+/** Whether a packed object may contain a text, which must have no character that JSON escapes. Only `false` is certain. */
 export function mayContain({ content }: KubernetesObject, text: string): boolean {
   return !Array.isArray(content) || content.some((piece: string) => piece.includes(text));
 }

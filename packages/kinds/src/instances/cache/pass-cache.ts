@@ -10,7 +10,7 @@ import type { KnownState } from "../../render/read-sorts.ts";
 /** What a render depends on, apart from the reads that need no request. */
 export interface RenderInputs {
   readonly generation: number | undefined;
-  /** In JSON. Just after a CRD has changed, a watch may show a generation without its new fields, and the next one with them. */
+  /** The spec, in JSON. Just after a CRD has changed, a watch may show a generation without its new fields, and the next one with them. */
   readonly spec: string;
   readonly revision: string | undefined;
   readonly definitionGeneration: number | undefined;
@@ -35,12 +35,15 @@ export class PassCache {
     return nowMs < this.#dueMs && this.#seen === fingerprintOf(inputs);
   }
 
-  /** Call this before a pass, so that one that fails is never skipped. */
+  /** Forgets the last pass. Call it before a pass, so that one that fails is never skipped. */
   clear(): void {
     this.#seen = undefined;
   }
 
-  /** @param delayMs when the next pass is needed even without a change */
+  /**
+   * Remembers a finished pass.
+   * @param delayMs when the next pass is needed even without a change
+   */
   save(inputs: PassInputs, nowMs: number, delayMs: number | undefined): void {
     this.update(inputs);
     this.#dueMs = delayMs === undefined ? Number.POSITIVE_INFINITY : nowMs + delayMs / 2; // timers may fire early
@@ -67,7 +70,11 @@ function fingerprintOf(inputs: PassInputs): string {
 export class RenderCache<Render> {
   #kept: { readonly key: string; readonly reads: ReadRecord; readonly render: Render } | undefined;
 
-  /** @param generated the instance's generated Secret, if it has one. A pass writes it in the version that the render has seen. */
+  /**
+   * The kept render, if its inputs and its reads are unchanged.
+   * @param generated the instance's generated Secret, if it has one. A pass writes it in the version that the render
+   *   has seen.
+   */
   get(inputs: RenderInputs, generated: readonly KubernetesObject[], known: () => KnownState): Render | undefined {
     const kept = this.#kept;
     return kept?.key === keyOf(inputs, generated) && areReadsCurrent(kept.reads, known()) ? kept.render : undefined;

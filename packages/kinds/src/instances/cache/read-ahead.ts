@@ -1,4 +1,4 @@
-/** A new leader needs seconds to list many children. Meanwhile it reads those of an edited instance by themselves. */
+/** Reads the children of an edited instance by themselves, during the seconds that a new leader needs to list all. */
 import { ApiStatusError, type KubernetesObject, memberAt } from "@slipway/objects";
 import { restoredRecordOf } from "../../record/instance-record.ts";
 import { parentOf } from "../../record/parent.ts";
@@ -23,7 +23,7 @@ export async function readAhead(key: string, kind: RunningKind): Promise<Disposa
   }
 }
 
-/** A new or restored instance may inherit objects that carry other labels. */
+/** Whether the objects with an instance's labels are enough for its pass. A new or restored one may inherit objects with other labels. */
 function needsOnlyOwnObjects(instance: KubernetesObject): boolean {
   const isReconciled = memberAt(instance, "status", "reconciled", "generation") !== undefined;
   return isReconciled && restoredRecordOf(instance) === undefined && instance.metadata.deletionTimestamp === undefined;

@@ -1,7 +1,7 @@
 import { ReadsTooLarge } from "../../render/render-failure.ts";
 import { maxReadBytes } from "../../render/resolver.ts";
 
-/** Most renders read less than this. */
+/** The most that a small render may read. Most renders read less. */
 const smallReadBytes = 256 * 2 ** 10;
 
 /**
@@ -13,6 +13,7 @@ export class ReadBudget {
   readonly #large = new Slots(2);
 
   /**
+   * Runs a render once there is room for its reads.
    * @param tenant has at most one large render at a time, so that it cannot keep the others waiting
    * @param expectedBytes what the previous render has read
    */

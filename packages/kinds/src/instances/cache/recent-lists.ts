@@ -3,12 +3,12 @@ import { keyOfQuestion } from "../../guest/protocol.ts";
 import type { Read } from "../../render/read-record.ts";
 import type { FetchedRead } from "../../render/resolver.ts";
 
-/** In characters of JSON. */
+/** The most that is kept of all lists and of one, in characters of JSON. */
 const maxLength = { all: 16 * 2 ** 20, one: 2 * 2 ** 20 } as const;
 
 /** The latest answers to `list`, with which an earlier render can be repeated. Instances that got the same answer share it. */
 export class RecentLists {
-  /** The most recently used is last. */
+  /** The lists as JSON, the most recently used last. */
   readonly #texts = new Map<string, string>();
   #length = 0;
 

@@ -3,7 +3,7 @@ import type { ApiResource, GroupKind } from "@slipway/objects";
 
 export const claimKind = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
 
-/** `deployments.apps`, as `creates` and `reads` name a resource. */
+/** The name of a resource as `creates` and `reads` write it: `deployments.apps`. */
 export function resourceName({ resource, group }: Pick<ApiResource, "resource" | "group">): string {
   return group === "" ? resource : `${resource}.${group}`;
 }

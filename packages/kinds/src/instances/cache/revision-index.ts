@@ -1,10 +1,10 @@
 interface InstanceCounts {
   readonly instances: number;
-  /** Those that run the latest revision. */
+  /** The number of instances that run the latest revision. */
   readonly updatedInstances: number;
 }
 
-/** @param hasMoved whether the instance runs another revision. Otherwise it has appeared, or is gone. */
+/** Hears that an instance has taken another revision, or without `hasMoved`, that it has appeared or is gone. */
 type Listener = (key: string, hasMoved: boolean) => void;
 
 /** Which revision each instance of a kind runs, so that they can be counted without a look at all of them. */
@@ -13,7 +13,10 @@ export class RevisionIndex {
   readonly #counts = new Map<string, number>();
   readonly #listeners: Listener[] = [];
 
-  /** @param revision `""` before the instance's first pass, and `undefined` if it is gone */
+  /**
+   * Notes which revision an instance runs.
+   * @param revision `""` before the instance's first pass, and `undefined` if it is gone
+   */
   set(key: string, revision: string | undefined): void {
     const before = this.#byKey.get(key);
     if (before === revision) return;

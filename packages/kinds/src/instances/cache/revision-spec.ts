@@ -7,21 +7,21 @@ import { convertSchema } from "../../schema/convert.ts";
 
 export class RevisionSpecs {
   readonly #renderer: Renderer;
-  /** By revision. A text says why the schema cannot be read. */
+  /** The schema of the spec by revision, or a text that says why it cannot be read. */
   readonly #schemas = new Map<string, Promise<JsonObject | string | undefined>>();
 
   constructor(renderer: Renderer) {
     this.#renderer = renderer;
   }
 
-  /** Returns a text if the revision's code cannot be loaded. */
+  /** An instance's spec as a revision expects it, or a text that says why that revision's code cannot be loaded. */
   async specOf(instance: KubernetesObject, revision: Revision, crd: KubernetesObject): Promise<JsonObject | string> {
     const known = await this.#schemaOf(revision);
     if (typeof known === "string") return known;
     return specResolverOf(crd).resolve(objectAt(instance, "spec"), known);
   }
 
-  /** A stored revision has no schema beside the one in its code. */
+  /** Asks a revision's code for the schema of its spec, which is stored nowhere else. */
   async #schemaOf({ name, code }: Revision): Promise<JsonObject | string | undefined> {
     const reading =
       this.#schemas.get(name) ??

@@ -27,9 +27,9 @@ import { RevisionSpecs } from "./revision-spec.ts";
 import { type WatchFailure, watchFailureOf } from "./watch-failure.ts";
 
 export interface KindOptions {
-  /** Reads and writes instances, and reads pods and events. */
+  /** The client that reads and writes instances, and reads pods and events. */
   readonly client: KubeClient;
-  /** Reads and writes children, and looks objects up. */
+  /** The client that reads and writes children, and looks objects up. */
   readonly childClient: KubeClient;
   readonly host: ControllerHost;
   readonly renderer: Renderer;
@@ -42,7 +42,7 @@ export interface KindOptions {
   readonly skipsUnreadable?: boolean | undefined;
   /** What all kinds of a controller share, so that their memory has one limit. @default the kind has its own */
   readonly shared?: Pick<RunningKind, "readBudget" | "recentLists"> | undefined;
-  /** @default a preview reads them from the cluster */
+  /** The grants of unique values. @default a preview reads them from the cluster */
   readonly grants?: GrantStore | undefined;
   readonly onDataDeleted?: ((definition: string, instance: string, message: string) => void) | undefined;
 }

@@ -42,13 +42,13 @@ export class SeenDeletions {
     this.#collections.set(key, [...(this.#collections.get(key) ?? []), { instance: packed, objects, examined }]);
   }
 
-  /** Returns `undefined` until the watch has shown that the instance is being deleted. */
+  /** What the watch has shown of an instance's deletion, or `undefined` if it has not shown one yet. */
   of(key: string, instance: KubernetesObject): SeenDeletion | undefined {
     const deletion = this.#deletions.get(key);
     return deletion?.uid === instance.metadata.uid ? deletion : undefined;
   }
 
-  /** The keys that have collections to take. */
+  /** The keys of the deleted instances for which {@link takeCollections} has something. */
   get collected(): Iterable<string> {
     return this.#collections.keys();
   }

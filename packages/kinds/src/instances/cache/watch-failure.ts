@@ -1,11 +1,11 @@
 /** Why a watch does not work. */
 export interface WatchFailure {
   readonly message: string;
-  /** Whether it is a missing right, which does not pass by itself. */
+  /** Whether the cause is a missing right, which does not pass by itself. */
   readonly isForbidden: boolean;
 }
 
-/** @param state that of an informer's store */
+/** The failure of a watch, from the state of its informer's store. */
 export function watchFailureOf(
   resource: string,
   { failure, isForbidden = false }: { readonly failure: string | undefined; readonly isForbidden?: boolean },

@@ -9,7 +9,7 @@ export interface ChildCause {
   /** Whether a tenant's edit alone has asked for the change, which may then delete data. */
   readonly isTenants: boolean;
   readonly direction: Direction;
-  /** Whether it may keep the live values of immutable fields. */
+  /** Whether the change may keep the live values of immutable fields. */
   readonly mayKeepValues: boolean;
 }
 
@@ -36,7 +36,7 @@ export function causeOfChild(change: ChildChange, pass: PassFacts): ChildCause {
     isTenants:
       !isOthers && (pendingEdit === undefined ? isByTenantAlone(cause) : pendingEdit === digestOfChange(change, pass)),
     direction: cause.isMove || awaitsUndo ? cause.direction : "forward",
-    // An earlier release stalled on such fields. Applying the rest now would restart pods when the controller is upgraded.
+    // Version 0.1 stalled on such fields. Applying the rest now would restart pods when the controller is upgraded.
     mayKeepValues: mayKeepValues === true || isAskedFor(cause) || !cause.wasRefused,
   };
 }
@@ -58,7 +58,10 @@ export function recordDeferred(change: ChildChange, pass: PassFacts): Pending {
   return { awaitsUndo: direction !== "forward", ...(change.live && { mayKeepValues, ...asker, ...code }) };
 }
 
-/** The child's uid salts the hash. The status shows only a part of that uid, so its readers cannot test guesses of a Secret's values. */
+/**
+ * A hash that identifies a deferred change. The child's uid salts it, and the status shows only a part of that uid, so
+ * that its readers cannot test guesses of a Secret's values.
+ */
 function digestOfChange({ live, target }: ChildChange, { parent, revision }: PassFacts): string {
   const versions = [parent.object, live].map((each) => `${each?.metadata.uid} ${each?.metadata.generation}`);
   return hashOf(...versions, revision.name, formatJson(target.body));

@@ -3,7 +3,7 @@
 import { sha256 } from "@slipway/deploy/engine";
 import { byCodeUnit, formatJson, type JsonValue, sortMembers } from "@slipway/objects";
 
-/** The hash is short, so that it cannot identify a strong secret. */
+/** A hash of a value. It is short, so that it cannot identify a strong secret. */
 export function digestOf(value: JsonValue): string {
   return sha256(formatJson(sortMembers(value))).slice(0, 8);
 }

@@ -26,9 +26,10 @@ export interface Cause {
   readonly isFirst: boolean;
   /** Whether this is the pass that takes the children from one revision to another. */
   readonly isMove: boolean;
-  /** The later passes keep the direction of a move for as long as a child still waits for it. */
+  /** Whether the change leads forward or back. Later passes keep the direction of a move for as long as a child still waits for it. */
   readonly direction: Direction;
   /**
+   * Why the instance was not ready before this change, or `false`.
    * - `broken`: an unproven revision has taken the instance down, so the revision that follows is a fix.
    * - `already`: it was down for a reason of its own before this change.
    * - `settling`: it was still on its way to an earlier change.
@@ -46,7 +47,8 @@ export interface Cause {
 }
 
 /**
- * Both ways back lead to a completed revision, whose code could not foresee them.
+ * Whether a change leads forward or back. Both ways back lead to a completed revision, whose code could not foresee
+ * them.
  * - `undo`: from an unproven or withdrawn revision to the stable one.
  * - `rollback`: any other, as when older code is published again.
  */
@@ -56,7 +58,7 @@ export type DownReason = "broken" | "already" | "settling" | false;
 
 /** On a nested instance: the last generation that its parent has written without a tenant's edit. */
 const indirectAnnotation = "slipway/indirect-edit";
-/** The same generation, if new code was the parent's reason. */
+/** On a nested instance: the generation in {@link indirectAnnotation}, if new code was the parent's reason. */
 const codeAnnotation = "slipway/code-edit";
 
 /**
@@ -81,7 +83,10 @@ export function markBeforeEdit(
 
 type Render = Pick<Rendered, "extent" | "reads" | "changed">;
 
-/** @param revision the one that has been rendered */
+/**
+ * Works out why a pass changes an instance.
+ * @param revision the one that has been rendered
+ */
 export function causeOf(instance: KubernetesObject, revision: string, rendered: Render, kind: KindDefinition): Cause {
   const from = appliedRevisionOf(instance);
   const status = latestStatusOf(kind);
@@ -131,7 +136,7 @@ export function isByRevision(cause: Origin): boolean {
   return isAskedFor(cause) && cause.by.has("revision");
 }
 
-/** Only such an edit may delete data. If anything else has changed with it, the tenant may not have asked for its effects. */
+/** Whether a tenant's edit is the only cause. Only then may data be deleted, because otherwise the tenant may not have asked for it. */
 export function isByTenantAlone(cause: Origin): boolean {
   return isAskedFor(cause) && cause.by.has("tenant") && cause.by.size === 1;
 }
@@ -186,7 +191,7 @@ function directionOf(from: string, to: string, history: RevisionHistory, status:
   return to === stable && isUnproven(from, history) ? "undo" : "rollback";
 }
 
-/** A child's record says only that it waits for a way back. The rollout tells which. */
+/** The direction of an earlier move that a child still waits for. Its record says only that it leads back, and the rollout tells how. */
 function pendingDirectionOf(
   instance: KubernetesObject,
   revision: string,
@@ -206,7 +211,7 @@ function downOf(instance: KubernetesObject, revision: string, isAsked: boolean, 
   return isNewRevision || conditionOf(instance, "Stalled")?.status === "True" ? "already" : "settling";
 }
 
-/** Scaling changes the children and the values of charts, so a read of those is no further change. */
+/** Whether only the scale has changed. That changes the children and the values of charts, so a read of those is no further change. */
 function isScaled(instance: KubernetesObject, revision: string, { changed }: Render, kind: KindDefinition): boolean {
   return (
     kind.spec.scale !== undefined &&

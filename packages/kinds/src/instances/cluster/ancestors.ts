@@ -11,7 +11,7 @@ import { findParent } from "./find-parent.ts";
 const maxDepth = 8;
 
 interface Ancestor extends Parent {
-  /** Anybody can write an owner reference or a label, so it counts only if each status on the way lists the instance below. */
+  /** Whether each status on the way lists the instance below. An owner reference or a label is not enough, because anybody can write it. */
   readonly isConfirmed: boolean;
 }
 

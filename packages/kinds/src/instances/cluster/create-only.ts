@@ -1,10 +1,10 @@
-/** An apply also changes an object that exists, so it would take over one that has appeared since its name was checked. */
+/** Applies that only create. A plain one would take over an object that has appeared since its name was checked. */
 
 import { ApiStatusError, builtInScope, type GroupKind, type KubeClient } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { hasStatusCode } from "@slipway/objects/facts";
 
-/** Only kube-apiserver's own storage is known to honour the precondition. Other kinds may have a server or a webhook that does not. */
+/** Whether {@link creatingOnly} works for a kind. Only kube-apiserver's own storage is known to honour its precondition. */
 export function canCreateOnly(ref: GroupKind): boolean {
   return builtInScope(ref) !== undefined;
 }

@@ -5,13 +5,17 @@ import { ApiStatusError, type KubeClient } from "@slipway/objects";
 import { exceedsQuota, hasStatusCode, isDenial } from "@slipway/objects/facts";
 
 /**
+ * A cause of a failed request that may pass by itself.
  * - `outage`: the server or a webhook does not answer properly.
  * - `authorization`: a right is missing, as all are for a moment on a server that has just started.
  * - `quota`: a ResourceQuota is full. It counts a deleted object for a moment longer.
  */
 export type Fault = "outage" | "authorization" | "quota";
 
-/** Admission answers with 403 while its caches lag. The plugin that guards owner references learns of a new kind within 30 seconds. */
+/**
+ * The messages with which admission answers 403 while its caches lag. The plugin that guards owner references learns of
+ * a new kind within 30 seconds.
+ */
 const admissionLags = /not yet ready to handle request|status unknown for quota|cannot find RESTMapping/;
 
 export function faultOf(error: unknown): Fault | undefined {
@@ -56,7 +60,7 @@ export function quotaOf(error: unknown): Readonly<Record<"used" | "limits", Read
   return { used: amountsOf(used), limits: amountsOf(limited) };
 }
 
-/** Reads `count/services=2,services=1k`. */
+/** Parses the amounts in a quota's message, such as `count/services=2,services=1k`. */
 function amountsOf(list: string): ReadonlyMap<string, number> {
   const pairs = list.split(",").map((pair) => pair.split("="));
   return new Map(pairs.map(([name = "", amount = ""]) => [name, Number(amount.replace(/k$/, "000"))]));

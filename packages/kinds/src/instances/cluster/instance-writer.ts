@@ -25,7 +25,7 @@ export class InstanceWriter {
     return this.#instance;
   }
 
-  /** An `undefined` value removes its annotation. */
+  /** Sets annotations, and removes those whose value is `undefined`. */
   async annotate(changes: Changes): Promise<void> {
     const { annotations = {} } = this.#instance.metadata;
     const value = changed(annotations, changes);
@@ -39,7 +39,7 @@ export class InstanceWriter {
     this.#kind.instances.wrote(await this.#write(fields));
   }
 
-  /** @param wanted whether the instance is to have each of these */
+  /** Adds the finalizers that are `true` in `wanted`, and removes those that are `false`. */
   async setFinalizers(wanted: Readonly<Record<string, boolean>>): Promise<void> {
     const present = textsAt(this.#instance, "metadata", "finalizers");
     const value = [...new Set([...present, ...Object.keys(wanted)])].filter((name) => wanted[name] !== false);
@@ -63,7 +63,7 @@ export async function isInstanceOutdated(instance: KubernetesObject, { options }
   return live?.metadata.resourceVersion !== instance.metadata.resourceVersion;
 }
 
-/** Rejects with a conflict if the records or the render may be outdated. */
+/** Rejects with a conflict if the instance has changed since it was read, so that its records or its render may be outdated. */
 export async function confirmInstance({ instance }: InstanceWriter, kind: RunningKind): Promise<void> {
   if (!(await isInstanceOutdated(instance, kind))) return;
   throw new ApiStatusError(failure("Conflict", "the instance has changed since it was read"));

@@ -1,6 +1,6 @@
 /**
- * A pass may not know yet that its instance was deleted with `--cascade=orphan`. If it gave an orphan its owner back,
- * Kubernetes would delete that orphan.
+ * Keeps a pass from taking orphans back. A pass may not know yet that its instance was deleted with `--cascade=orphan`.
+ * If it gave an orphan its owner back, Kubernetes would delete that orphan.
  */
 import { hasReason } from "@slipway/controller";
 import { ApiStatusError, failure, type KubeClient, type KubernetesObject } from "@slipway/objects";
@@ -11,13 +11,13 @@ import type { RunningKind } from "../cache/running-kind.ts";
 /** How often an apply is tried with a precondition. The next has none, so that a child whose status keeps changing is written too. */
 const conditionalTries = 3;
 
-/** Asks the cluster, and not the cache. An instance that is being deleted counts as deleted. */
+/** Asks the cluster, and not the cache, whether an instance is gone or is being deleted. */
 export async function isInstanceDeleted(instance: KubernetesObject, { options }: RunningKind): Promise<boolean> {
   const present = await options.client.get(refOf(instance), { signal: options.signal });
   return present?.metadata.uid !== instance.metadata.uid || present?.metadata.deletionTimestamp !== undefined;
 }
 
-/** @throws a conflict if the instance was deleted after the pass read it */
+/** Rejects with a conflict if the instance was deleted after the pass read it. */
 export async function confirmUndeleted(instance: KubernetesObject, kind: RunningKind): Promise<void> {
   if (instance.metadata.deletionTimestamp === undefined && (await isInstanceDeleted(instance, kind)))
     throw new ApiStatusError(failure("Conflict", "the instance has been deleted since it was read"));

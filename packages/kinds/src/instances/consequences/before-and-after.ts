@@ -20,8 +20,9 @@ export function isFromBackup({ cause, parent }: PassContext): boolean {
 }
 
 /**
- * A backup without field managers does not say who has added a mount. An apply then leaves it, unless it sets the same path.
- * The mount of a claim template always counts as the kind's own, as it does with field managers.
+ * Whether somebody other than the kind may have added a mount to a restored workload. A backup without field managers
+ * does not say who has added a mount. An apply then leaves it, unless it sets the same path. The mount of a claim
+ * template always counts as the kind's own, as it does with field managers.
  */
 export function mayBeAddedByOthers(mount: Mount, { targets }: PreparedPass, context: PassContext): boolean {
   const { workload, paths, isFromTemplate } = mount;
@@ -31,7 +32,7 @@ export function mayBeAddedByOthers(mount: Mount, { targets }: PreparedPass, cont
   return !wanted.some((each) => each.paths.some((path) => paths.includes(path)));
 }
 
-/** Leaves out what an earlier change has dropped and has already answered for. */
+/** The live children that a render is compared with, without those that an earlier change has dropped and answered for. */
 export function childrenBefore({ targets, hooks }: PreparedPass, context: PassContext): readonly KubernetesObject[] {
   const { parent, cached, recorded } = context;
   const restored = new Set(

@@ -7,7 +7,7 @@ import { claimKind } from "../cache/resources.ts";
 import { listingWith } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 
-/** Whether one of the objects has the annotation that releases this claim. */
+/** Whether one of the objects has the annotation that allows unmounting this claim. */
 export function mayUnmount(claim: ObjectRef, objects: readonly KubernetesObject[], { parent }: PassContext): boolean {
   return objects.some((each) =>
     each.metadata.annotations?.[unmountAnnotation]
@@ -20,7 +20,10 @@ export function mayUnmount(claim: ObjectRef, objects: readonly KubernetesObject[
   );
 }
 
-/** Whether one of the objects names this path. A `*` would consent to every later move too, so it is no pattern here. */
+/**
+ * Whether one of the objects allows pointing a data variable at this path. A `*` would consent to every later move too,
+ * so it is no pattern here.
+ */
 export function mayPointAt(path: string, objects: readonly KubernetesObject[], { parent }: PassContext): boolean {
   const named = objects
     .flatMap(({ metadata }) => metadata.annotations?.[dataPathAnnotation]?.split(",") ?? [])
@@ -29,7 +32,7 @@ export function mayPointAt(path: string, objects: readonly KubernetesObject[], {
   return path.split(",").every((each) => named.includes(each) || named.includes(`${each}/`));
 }
 
-/** The pass's reader may answer from before a claim was bound, so it lists only the pods. */
+/** Lists pods and claims for a comparison. Claims bypass the pass's reader, which may answer from before one was bound. */
 export function listerOf({ kind, client, reader, signal }: PassContext): ListIn {
   return async (listed, namespace) => {
     const list = listingWith(listed.kind === claimKind.kind ? kind.options.client : reader, client);

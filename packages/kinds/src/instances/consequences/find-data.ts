@@ -78,12 +78,12 @@ function mostCertain(found: readonly (FoundData | undefined)[]): FoundData | und
 class DataSearch {
   readonly #kind: RunningKind;
   readonly #isExempt: (object: KubernetesObject) => boolean;
-  /** Whose rights may serve to read an object. The search adds those of the nested kinds that it meets. */
+  /** The clients whose rights may serve to read an object. The search adds those of the nested kinds that it meets. */
   readonly #clients: KubeClient[];
   /** The uids of the objects whose children or owners have been followed. References can form circles. */
   readonly #seen = { instances: new Set<unknown>(), owners: new Set<unknown>() };
 
-  /** @param isExempt whether what an object shows does not count. The claims that the child owns always do. */
+  /** Begins a search that ignores the data of exempt objects. The claims that the child owns always count. */
   constructor(kind: RunningKind, isExempt: (object: KubernetesObject) => boolean) {
     this.#kind = kind;
     this.#isExempt = isExempt;
@@ -95,7 +95,7 @@ class DataSearch {
     return shown?.isCertain ? shown : mostCertain([shown, await this.#claimOf(child)]);
   }
 
-  /** What an object shows itself, and, if it is an instance of a nested kind, what its children do. */
+  /** The data that an object shows itself or, if it is a nested instance, that its children show. */
   async #within(
     object: KubernetesObject,
     recorded: ChildRecord | undefined,
@@ -139,7 +139,7 @@ class DataSearch {
     return data?.isCertain ? { ...data, fact: `its child ${name} holds data` } : data;
   }
 
-  /** Follows the owners of every claim that could be the object's. Only a custom object stays in case of doubt. */
+  /** Finds a claim that the object owns, directly or not. Only a custom object stays in case of doubt. */
   async #claimOf(object: KubernetesObject): Promise<FoundData | undefined> {
     const { namespace } = object.metadata;
     const all = await this.#list(claimKind, { namespace });
@@ -175,7 +175,7 @@ class DataSearch {
     return mostCertain(found);
   }
 
-  /** It lists, because that is the only right that the controller has on pods. */
+  /** Reads one object by a list, because that is the only right that the controller has on pods. */
   async #read(ref: ObjectRef): Promise<KubernetesObject | "absent" | "forbidden"> {
     const resource = resourceOf(ref, this.#kind.state.kinds);
     const namespace = resource?.namespaced === false ? undefined : ref.namespace || undefined;
@@ -185,7 +185,7 @@ class DataSearch {
     return items === undefined ? "forbidden" : (items[0] ?? "absent");
   }
 
-  /** Returns `undefined` if no client can list the kind. */
+  /** Lists with the first client that has the right. Returns `undefined` if none can. */
   async #list(kind: GroupVersionKind, selection: ObjectSelection): Promise<readonly KubernetesObject[] | undefined> {
     for (const client of this.#clients) {
       try {

@@ -6,7 +6,7 @@ import type { PassContext } from "../context.ts";
 import { listerOf, mayUnmount } from "./claims.ts";
 
 export interface PassedClaims {
-  /** Whether each claim that it mounts goes to a wanted workload, or is one that the author leaves behind. */
+  /** Whether each claim that the dropped workload mounts goes to a wanted workload, or is one that the author leaves behind. */
   readonly hasPassedClaims?: boolean | undefined;
   /** The server that is not created yet, and needs a claim of this one that only one node can mount. */
   readonly heir?: ObjectKey | undefined;

@@ -3,6 +3,7 @@ import type { Consequence } from "@slipway/deploy/engine";
 import type { Asker } from "../cause/pass-cause.ts";
 
 /**
+ * What becomes of a change that has a consequence. With `said`, it is made, and the plan warns.
  * - `refused`: the check before a rollout rejects the revision.
  * - `withheld`: the rest of the change is made, and what holds the data stays.
  */
@@ -14,7 +15,10 @@ export type Cost = Consequence & { readonly verdict: CostVerdict };
 const mounts = { code: "refused", rollback: "refused", undo: "refused", edit: "said", other: "said" } as const;
 const forCode = { code: "refused", rollback: "refused", undo: "said", edit: "said", other: "said" } as const;
 
-/** Consent turns any verdict into `said`, and a consequence without a row is always only said. */
+/**
+ * The verdict on each consequence, by who asks for the change. Consent turns any verdict into `said`, and a consequence
+ * without a row is always only said.
+ */
 export const verdicts: Partial<Record<Consequence["reason"], Readonly<Record<Asker, CostVerdict>>>> = {
   ClaimUnmounted: mounts,
   ClaimCovered: mounts,

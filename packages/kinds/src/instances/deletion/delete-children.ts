@@ -48,7 +48,7 @@ export async function deleteChildren(objects: readonly KubernetesObject[], pass:
   return going.map(findingOfDeletion);
 }
 
-/** A nested instance whose delete hook has failed says how to go on, and the tenant looks only at the outer one. */
+/** The finding for a child that is being deleted. It quotes a nested instance's stall, because the tenant looks only at the outer one. */
 export function findingOfDeletion(live: KubernetesObject): Finding {
   const [child, stall] = [refOf(live), conditionOf(live, "Stalled")];
   const isCurrent = live.metadata.deletionTimestamp && stall?.observedGeneration === live.metadata.generation;

@@ -34,12 +34,12 @@ import { type DeletionMode, missingChildren } from "./deletion-mode.ts";
 import { observedAmong, saveLastSeen, withLastSeen } from "./last-seen.ts";
 import { warnOfDeletion } from "./warn-of-deletion.ts";
 
-/** `done`: no hook is owed any more. `again`: a write causes another pass. */
+/** How far a deletion has got: `done` if nothing is owed any more, `again` if a write causes another pass, or else what it waits for. */
 export type DeletionProgress = "done" | "again" | readonly Finding[];
 
 interface RenderedHooks extends DeleteHooks {
   readonly context: PassContext;
-  /** Those that exist. The context also has the children that were last seen. */
+  /** The instance's objects that still exist. The context also has the children that were last seen. */
   readonly objects: readonly KubernetesObject[];
 }
 
@@ -83,7 +83,10 @@ export class DeletionHooks {
     return true;
   }
 
-  /** @throws if the kind lacks a right. The caller decides when that is for good. */
+  /**
+   * Takes the delete hooks a step forward.
+   * @throws if the kind lacks a right. The caller decides when that is for good.
+   */
   async advance(mode: DeletionMode, objects: readonly KubernetesObject[]): Promise<DeletionProgress> {
     if (!this.areOwed) return "done";
     const { instance, revision, stable, kind } = this.#pass;
@@ -106,7 +109,7 @@ export class DeletionHooks {
     return this.#store.record.deletion === undefined ? this.#before(hooks) : this.#after(hooks);
   }
 
-  /** A copy that was always paused still has its generated Secret under the former name. Returns why it cannot be moved, if so. */
+  /** Moves the generated Secret of a copy that was always paused from its former name. Returns why that fails, if it does. */
   async #moveSecret(): Promise<string | undefined> {
     const { parent, kind } = this.#pass;
     const former = findFormerSecret(parent, kind);
@@ -199,7 +202,7 @@ export class DeletionHooks {
     ];
   }
 
-  /** Returns why the hooks cannot be rendered, if so. */
+  /** Renders the delete hooks with a revision, or returns a text that says why that fails. */
   async #render(objects: readonly KubernetesObject[], revision: Revision | undefined): Promise<RenderedHooks | string> {
     const { parent, memory, kind } = this.#pass;
     if (revision === undefined) return "its revision is not stored";
@@ -228,7 +231,10 @@ export class DeletionHooks {
   }
 }
 
-/** Asks with the dry run of an Event, for which the controller has the right in every namespace. */
+/**
+ * Whether the instance's namespace is being deleted. It asks with the dry run of an Event, for which the controller has
+ * the right in every namespace.
+ */
 async function isInTerminatingNamespace({ instance, kind }: InstancePass): Promise<boolean> {
   const [{ namespace }, { client, signal }] = [instance.metadata, kind.options];
   if (namespace === undefined) return false;

@@ -28,7 +28,7 @@ export const childrenFinalizer = "slipway/children";
 
 const noFinalizers = { [childrenFinalizer]: false, [hooksFinalizer]: false };
 
-/** Returns what the deletion waits for, or `undefined` if there is nothing to report. */
+/** Takes a deletion a step forward. Returns what it waits for, or `undefined` if there is nothing to report. */
 export async function finalizeInstance(pass: InstancePass, secrets: SecretValues): Promise<Findings | undefined> {
   const { instance, deletion, memory, kind } = pass;
   if (!instance.metadata.finalizers?.includes(childrenFinalizer) && !hasDeleteHooks(instance)) return undefined;
@@ -87,7 +87,7 @@ interface Observed {
   readonly objects: readonly KubernetesObject[];
 }
 
-/** Returns `undefined` if the pass has an outdated instance. */
+/** Finds an instance's objects and the mode of its deletion. Returns `undefined` if the pass has an outdated instance. */
 async function observe(pass: InstancePass): Promise<Observed | undefined> {
   const { instance, parent, deletion, kind } = pass;
   const facts = { parent, sawOrphaning: deletion?.orphans === true };
@@ -150,7 +150,10 @@ async function warnOfLeft(left: readonly ObjectRef[], how: string, pass: Instanc
     await warnOfDeletion("LeftBehind", `Left behind, ${how}: ${listSome(left.map(formatReference))}`, pass);
 }
 
-/** A server that has just started refuses everybody, so one refusal is not enough. A webhook's denial never counts. */
+/**
+ * Whether an error shows that the kind has lost its rights for good. A server that has just started refuses everybody,
+ * so one refusal is not enough. A webhook's denial never counts.
+ */
 function hasLostRights(error: unknown, pass: InstancePass): boolean {
   const { instance, memory, kind } = pass;
   if (faultOf(error) !== "authorization") return false;

@@ -23,7 +23,7 @@ export async function announceFinalized(child: KubernetesObject, pass: InstanceP
   deletion?.examined.add(child.metadata.uid);
 }
 
-/** The instance is gone, and not even its name is known, so the Event is about the child. */
+/** Announces a child whose instance is gone. Not even the instance's name is known, so the Event is about the child. */
 export async function announceSwept(child: KubernetesObject, kind: RunningKind): Promise<void> {
   if (!isWorthSearching(child, undefined, kind)) return;
   await announceDeletion(child, await findDataToAnnounce(child, undefined, kind), "its instance is gone", child, kind);
@@ -44,7 +44,7 @@ export async function announceCollected({ examined, ...packed }: CollectedInstan
   }
 }
 
-/** The deletion is decided, so a search that fails neither delays it nor lets it go unannounced. */
+/** Finds the data that goes with a child. The deletion is decided, so a failed search neither delays it nor lets it go unannounced. */
 function findDataToAnnounce(
   child: KubernetesObject,
   recorded: ChildRecord | undefined,
@@ -56,18 +56,24 @@ function findDataToAnnounce(
   });
 }
 
-/** Reads the child again if it can, because the cache may not show yet that it has lost its owner. */
+/** Whether a child escapes its instance's deletion. It is read again, because the cache may not show yet that it has lost its owner. */
 async function isOrphaned(child: KubernetesObject, instance: KubernetesObject, kind: RunningKind): Promise<boolean> {
   const live = await kind.readChild(refOf(child)).catch(() => child);
   return live !== undefined && live.metadata.uid === child.metadata.uid && !isOwnedOnlyBy(instance, live);
 }
 
-/** Kubernetes does not collect a child with the second owner, so whoever deletes that one announces it. */
+/**
+ * Whether the instance is a child's only owner. Kubernetes does not collect a child with the second owner, so whoever
+ * deletes that one announces it.
+ */
 function isOwnedOnlyBy(instance: KubernetesObject, { metadata: { ownerReferences } }: KubernetesObject): boolean {
   return ownerReferences?.length === 1 && ownerReferences[0]?.uid === instance.metadata.uid;
 }
 
-/** A search lists the namespace's claims, which would make the deletion of many stateless instances slow. */
+/**
+ * Whether a child may hold data at all. A search lists the namespace's claims, which would make the deletion of many
+ * stateless instances slow.
+ */
 function isWorthSearching(child: KubernetesObject, recorded: ChildRecord | undefined, { state }: RunningKind): boolean {
   if (hasDeleteHooks(child)) return false; // it announces its data itself, once its hooks have let that go
   const resource = resourceNameOf(refOf(child), state.kinds);

@@ -10,7 +10,7 @@ import type { AnchorState } from "../ownership/anchor.ts";
 
 export interface DeletionFacts {
   readonly parent: Parent;
-  /** Those with the instance's labels. */
+  /** The objects with the instance's labels. */
   readonly objects: readonly KubernetesObject[];
   readonly anchor: AnchorState | "unreadable";
   /** Whether the watch has shown the finalizer `orphan`. @default false */
@@ -18,6 +18,7 @@ export interface DeletionFacts {
 }
 
 /**
+ * How an instance is being deleted.
  * - `orphan`: everything stays, and no hook runs.
  * - `collecting`: Kubernetes is deleting the dependents that have no second owner, and would take a new Job too.
  * - `collected`: the instance has had dependents, and none is left.

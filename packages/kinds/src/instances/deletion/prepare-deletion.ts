@@ -26,7 +26,7 @@ export async function prepareDeletion({ cached, rendered, writer, kind }: PassCo
   });
 }
 
-/** Children that wait for each other have to be deleted in order. */
+/** Adds the finalizer to an instance whose children wait for each other, so that they are deleted in order. */
 export async function keepDeletionOrder({ targets, order }: PassPlan, writer: InstanceWriter): Promise<void> {
   if (targets.some(({ key }) => order.awaits(key).length > 0))
     await writer.setFinalizers({ [childrenFinalizer]: true });

@@ -7,7 +7,7 @@ import { isRefusal } from "../cluster/faults.ts";
 import { InstanceWriter } from "../cluster/instance-writer.ts";
 import type { InstancePass } from "../instance-pass.ts";
 
-/** The path of the field, if it is true in this instance. It is read from the CRD, so that a refused definition lifts no protection. */
+/** The path in `protectedBy`, if it is true in this instance. It is read from the CRD, so that a refused definition lifts no protection. */
 export function protectingField(instance: KubernetesObject, crd: KubernetesObject): string | undefined {
   const path = crd.metadata.annotations?.[protectedByAnnotation];
   if (path === undefined) return undefined;
@@ -25,7 +25,7 @@ export function nextProtection(
   return { label: field && "true", annotation: field };
 }
 
-/** Whoever restores an instance manages both marks, while somebody who sets the label manages only that. */
+/** Whether the label only mirrors the field. Whoever restores an instance manages both marks, and whoever sets the label only that. */
 function isMirror(instance: KubernetesObject): boolean {
   if (!isProtected(instance) || instance.metadata.annotations?.[protectedByAnnotation] === undefined) return false;
   return managedFieldsOf(instance).every(
@@ -35,7 +35,10 @@ function isMirror(instance: KubernetesObject): boolean {
   );
 }
 
-/** Resolves to whether it has changed the instance, which causes another pass. The condition `Protected` reports a refusal. */
+/**
+ * Makes the label follow the field. Resolves to whether that has changed the instance, which causes another pass. The
+ * condition `Protected` reports a refusal.
+ */
 export async function mirrorProtection({ instance, kind }: InstancePass): Promise<boolean> {
   const { labels, annotations, deletionTimestamp, resourceVersion } = instance.metadata;
   if (deletionTimestamp !== undefined) return false;

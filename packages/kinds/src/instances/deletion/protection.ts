@@ -87,7 +87,7 @@ async function examine(
   return { type, status: gaps.length === 0 ? "True" : "False", reason: gaps[0]?.reason ?? type, message };
 }
 
-/** A child that is cluster-scoped or kept has no reference to its parent. */
+/** Finds the instance that nests this one. A cluster-scoped or kept child has no owner reference, so that may take a search. */
 async function findParentRef(instance: KubernetesObject, options: KindOptions): Promise<ObjectRef | undefined> {
   const { labels = {}, ownerReferences = [], namespace = "" } = instance.metadata;
   if (labels[instanceLabel] === undefined) return undefined;

@@ -17,10 +17,11 @@ import { announceSwept } from "./deleted-data.ts";
 import { deletionModeOf } from "./deletion-mode.ts";
 
 /**
- * Looks only at objects to which this controller has given the second owner in this cluster, so it never takes what a restore has brought back.
- *
+ * Deletes or orphans what a vanished instance has left. It looks only at objects to which this controller has given the
+ * second owner in this cluster, so it never takes what a restore has brought back.
  * @param id the label of the instance's objects
- * @param objects those to look at. @default all with that label
+ * @param objects those to look at.
+ * @default all with that label
  * @returns whether it has changed any
  */
 export async function sweepLeftovers(
@@ -69,7 +70,10 @@ async function exists({ metadata: { namespace, uid } }: KubernetesObject, kind: 
   return items.some(({ metadata }) => metadata.uid === uid);
 }
 
-/** Reads them from the cluster, because one that the cache lacks would be deleted once the anchor is gone. */
+/**
+ * Takes the second owner off orphans. They are read from the cluster, because one that the cache lacks would be deleted
+ * once the anchor is gone.
+ */
 async function disownOrphans(parent: Parent, kind: RunningKind): Promise<void> {
   const { object: instance } = parent;
   for (const live of await kind.listObjectsOf([parent])) {
@@ -78,7 +82,7 @@ async function disownOrphans(parent: Parent, kind: RunningKind): Promise<void> {
   await deleteAnchor(instance, kind);
 }
 
-/** An object that cannot be deleted does not stop the others. */
+/** Deletes the objects that are not kept and have no other owner. One that cannot be deleted does not stop the others. */
 async function collect(
   owned: readonly KubernetesObject[],
   instance: KubernetesObject,

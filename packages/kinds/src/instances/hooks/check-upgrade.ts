@@ -1,4 +1,7 @@
-/** A migration cannot be taken back, so it does not run for children that the server is sure to refuse. */
+/**
+ * Checks an upgrade before its hooks run. A migration cannot be taken back, so none runs for children that the server
+ * is sure to refuse.
+ */
 
 import type { Change, Target } from "@slipway/deploy";
 import { explain, mapBounded } from "@slipway/deploy/engine";
@@ -85,6 +88,6 @@ function isLasting(error: unknown): error is ApiStatusError {
   return error.message.includes("violates PodSecurity") || hasStatusCode(error, 400, 413, 422);
 }
 
-/** The server answers an apply with a 500 if the body does not fit the schema, or has a value that cannot be decoded. */
+/** The messages of the 500 with which a server answers an apply whose body does not fit the schema, or cannot be decoded. */
 const malformed =
   /^failed to (?:create typed patch|convert new) object|unable to convert unstructured object|request is too large/;

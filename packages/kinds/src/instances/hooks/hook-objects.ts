@@ -71,7 +71,7 @@ export class HookObjects {
     else this.#live.set(key, live);
   }
 
-  /** Returns `undefined` if the hook has succeeded. */
+  /** What a started hook waits for, or why it has failed. Returns `undefined` if it has succeeded. */
   async judge({ target, event }: RunnableHook, live: KubernetesObject): Promise<Wait | undefined> {
     if (!hasResult(target)) return undefined;
     const readinessRules = new Map([...(readinessRulesOf(this.#context.revision.code) ?? []), ...hookRules]);
@@ -105,7 +105,10 @@ export class HookObjects {
     return undefined;
   }
 
-  /** @param inherits whether a hook that Helm or a set has left counts as the parent's */
+  /**
+   * Whether somebody else's object has a hook's name.
+   * @param inherits whether a hook that Helm or a set has left counts as the parent's
+   */
   isForeign({ key }: Target, inherits: boolean): boolean {
     const [live, { parent }] = [this.#live.get(key), this.#context];
     if (live === undefined || !isForeignTo(parent, live)) return false;
@@ -156,7 +159,7 @@ export class HookObjects {
     return undefined;
   }
 
-  /** An object that pods use is updated, unless an immutable field of it changes. */
+  /** Whether a hook's object is updated and not replaced: pods use it, and none of its immutable fields changes. */
   async #staysInPlace({ target: { key, body } }: RunnableHook): Promise<boolean> {
     const { parent, client, signal } = this.#context;
     if (!isUsedByPods(key, [...this.#live.values()])) return false;

@@ -15,7 +15,7 @@ import type { HookWait, InstanceHooks } from "./instance-hooks.ts";
 import { findInvalidHooks } from "./plan-hooks.ts";
 import { pauseTimeToLivePatch, resumeTimeToLivePatch } from "./time-to-live.ts";
 
-/** Hooks take turns with actions. */
+/** A hook's access to the slot in which an instance runs one hook or action at a time. */
 export interface HookSlot {
   /** Returns what a hook has to wait for before it starts. */
   take(): Promise<Wait | undefined>;
@@ -23,7 +23,7 @@ export interface HookSlot {
   end(): Promise<void>;
 }
 
-/** `blocked`: the next hook may not start yet. */
+/** How far some hooks have got. With `blocked`, the next one may not start yet. */
 type Progress = "done" | "blocked" | HookWait;
 
 /**

@@ -18,7 +18,7 @@ import type { Wait } from "../timing.ts";
 /** A user's request: to `retry` or `skip` the hook that an instance waits for, or to run the skipped `install` hooks. */
 const requestAnnotation = "slipway/hook";
 
-/** Whether an instance needs a record. A new one does if a later render may show hooks, which then belong to its install. */
+/** Whether an instance needs a hook record. A new one does if a later render may show hooks, which then belong to its install. */
 export function tracksHooks(instance: KubernetesObject, rendered: Rendered, { state }: RunningKind): boolean {
   const { serial, record } = storedHooksOf(instance);
   if (serial > 0 || rendered.actionMarks !== undefined) return true;
@@ -87,7 +87,7 @@ export function requestCommand(request: "retry" | "skip" | "install", instance: 
 /** The hook that a parent waits for. A failed one has no `live` if its delete policy has removed it. */
 export interface HookWait extends Wait {
   readonly event: HookEvent;
-  /** Present if the hook's object cannot be created, which each pass tries again. */
+  /** Why the hook's object cannot be created, if it cannot. Each pass tries again. */
   readonly refusal?: { readonly error?: unknown } | undefined;
 }
 

@@ -63,7 +63,7 @@ export function planHooks(stored: HookRecord | undefined, plan: PassPlan, contex
   return { record: { ...record, onDelete: onDelete.length > 0 ? onDelete : undefined }, due };
 }
 
-/** A change of scale runs only the hooks that it has changed, and the objects that those may need, such as their accounts. */
+/** Leaves out the hooks that a change of scale has not changed, except the objects that the others may need, such as their accounts. */
 function withoutExempt(due: readonly DueHook[], { exempt }: HookRecord, digestOf: BodyHasher): readonly DueHook[] {
   if (exempt === undefined) return due;
   const changed = due.filter(
@@ -81,14 +81,14 @@ function isCollected({ metadata }: KubernetesObject, parent: KubernetesObject): 
   return metadata.deletionTimestamp !== undefined || (owner !== undefined && owner.uid !== parent.metadata.uid);
 }
 
-/** An adoption rewrites the marks of the former owner, which is no upgrade. */
+/** Whether a change goes beyond metadata. An adoption rewrites the marks of the former owner, which is no upgrade. */
 function changesContent(change: Change): boolean {
   if (change.action !== "change" && change.action !== "adopt") return change.action !== "unchanged";
   return change.differences.some(({ path }) => !path.startsWith("metadata"));
 }
 
 export interface HookPreview {
-  /** For example `pre-upgrade`. */
+  /** The event at which the hook runs, such as `pre-upgrade`. */
   readonly event: string;
   readonly ref: ObjectRef;
 }
@@ -123,7 +123,10 @@ export interface DeleteHooks {
   readonly named: ReadonlySet<ObjectKey>;
 }
 
-/** @throws {SlipwayError} if the input is invalid. */
+/**
+ * The `pre-delete` and `post-delete` hooks of a render, in their order.
+ * @throws {SlipwayError} if the input is invalid.
+ */
 export function planDeleteHooks(context: PassContext): DeleteHooks {
   const { targets, hooks, order } = preparePass(context);
   const [pre = [], post = []] = (["pre-delete", "post-delete"] as const).map((event) =>

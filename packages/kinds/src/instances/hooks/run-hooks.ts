@@ -31,7 +31,7 @@ export interface PassHooks {
   readonly due: readonly DueHook[];
   /** The children that are also `pre-` hooks. They are applied as children, before the other hooks. */
   readonly early: readonly ObjectKey[];
-  /** Present if a `pre-` hook is pending. */
+  /** Whether a child has to wait for a `pre-` hook. It is absent if no such hook is pending. */
   readonly awaitsHook: WrittenChildren["awaitsHook"];
 }
 

@@ -4,9 +4,9 @@ import { type JsonPatchOperation, type KubernetesObject, numberAt, objectAt } fr
 import { refOf } from "@slipway/objects/cluster";
 import { isJob, metadataPatch } from "@slipway/objects/facts";
 
-/** The seconds that the Job gets once its success is recorded. */
+/** On a hook's Job: the time to live that it gets once its success is recorded, in seconds. */
 const secondsAnnotation = "slipway/hook-ttl";
-/** Says that `pausePatch` was applied. It is tried only once, because a webhook may set the time back on each write. */
+/** On a hook's Job: its time to live was lengthened. It is tried only once, because a webhook may set the time back on each write. */
 const lengthenedAnnotation = "slipway/hook-ttl-lengthened";
 const yearSeconds = 365 * 24 * 3600;
 
@@ -22,7 +22,7 @@ export function withPausedTimeToLive(body: KubernetesObject): KubernetesObject {
   return { ...body, metadata: { ...body.metadata, annotations }, spec };
 }
 
-/** The patch for a time that admission has added. It is lengthened, because admission would add a missing one again. */
+/** The patch for a time to live that admission has added. It is lengthened, because admission would add a missing one again. */
 export function pauseTimeToLivePatch(live: KubernetesObject): readonly JsonPatchOperation[] | undefined {
   const [seconds, { annotations = {} }] = [timeToLiveOf(live), live.metadata];
   if (seconds === undefined || lengthenedAnnotation in annotations) return undefined;

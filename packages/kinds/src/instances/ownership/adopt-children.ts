@@ -31,17 +31,17 @@ export interface AdoptionPlan {
   readonly seeds: readonly Seed[];
   /** All keys of `secret()`, as the generated Secret spells them. */
   readonly keys: readonly string[];
-  /** Those whose values are neither seeded nor in use. */
+  /** The keys whose values are neither seeded nor in use. */
   readonly newKeys: readonly string[];
 }
 
 interface AdoptionOptions extends Pick<PassContext, "reader" | "checksCreations"> {
   readonly mayAdopt: (live: KubernetesObject) => boolean;
-  /** They go before the seeds that the render shows. @default none */
+  /** The seeds that the user has chosen, which go before those that the render shows. @default none */
   readonly seeds?: readonly Seed[] | undefined;
 }
 
-/** Each render may show more children, because `observed` then finds those of the one before. */
+/** The most renders of one adoption. Each render may show more children, because `observed` then finds those of the one before. */
 const maxRenders = 20;
 
 /** Renders an instance as if the existing objects were its children, and dry-runs the result. It writes nothing. */
@@ -125,7 +125,7 @@ export async function adoptChildren(context: PassContext): Promise<Findings> {
     : marked.map((live) => ({ reason: "Adopting", child: refOf(live) }));
 }
 
-/** A render may fail because of a value that it has taken over, such as one that does not fit the options of `secret`. */
+/** Adds to a failed render where its secrets come from, because an adopted value may not fit the options of `secret`. */
 function withSources(outcome: ReconcileOutcome, seeds: readonly Seed[]): ReconcileOutcome {
   if (outcome.reason !== "RenderFailed" || seeds.length === 0) return outcome;
   const sources = seeds.map(({ entry, secret }) => `${entry} in Secret/${secret}`).join(", ");
@@ -137,7 +137,7 @@ export function valuesOfSeeds(seeds: readonly Seed[]): Readonly<Record<string, s
   return Object.fromEntries(seeds.map(({ key, value }) => [key, value]));
 }
 
-/** A name that fits into no request is left to the plan, which says why. */
+/** Reads a child, unless its name fits into no request. The plan then says what is wrong. */
 async function read(ref: ObjectRef, kind: RunningKind): Promise<KubernetesObject | undefined> {
   return /^[^/%]+$/.test(ref.name) ? kind.readChild(ref) : undefined;
 }

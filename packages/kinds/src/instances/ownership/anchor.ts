@@ -12,7 +12,7 @@ import type { RunningKind } from "../cache/running-kind.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import { briefFaultMs } from "../timing.ts";
 
-/** A foreground deletion and a terminating namespace delete the anchor before the instance. */
+/** What has become of an instance's anchor. A foreground deletion and a terminating namespace delete the anchor before the instance. */
 export type AnchorState = "owned" | "orphaned" | "missing";
 
 function anchorOf({ metadata: { namespace = kindsNamespace, uid } }: KubernetesObject): ObjectRef {
@@ -25,10 +25,13 @@ export async function readAnchor(instance: KubernetesObject, { options }: Runnin
   return isOwnedBy(instance, anchor) ? "owned" : "orphaned";
 }
 
-/** When each kind was last refused. That does not last, because its role may arrive after its definition. */
+/** When each kind was last refused the right to anchors. That does not last, because its role may arrive after its definition. */
 const refusals = new WeakMap<RunningKind, { readonly generation: number | undefined; readonly untilMs: number }>();
 
-/** A kind that an earlier release has published lacks the right, unless it has hooks or charts. */
+/**
+ * Whether the controller may make anchors for a kind. One that version 0.1 has published may lack the right, unless it
+ * has hooks or charts.
+ */
 export async function mayAnchor(instance: KubernetesObject, kind: RunningKind): Promise<boolean> {
   const [{ generation }, nowMs] = [kind.state.definition.metadata, kind.options.host.now().getTime()];
   const refusal = refusals.get(kind);
@@ -67,7 +70,10 @@ export async function renewAnchor(instance: KubernetesObject, kind: RunningKind)
   await ensureAnchor(instance, kind);
 }
 
-/** Kubernetes does not collect an orphaned anchor. Call this once no orphan could be mistaken for a child any more. */
+/**
+ * Deletes an anchor, which Kubernetes does not collect once it is orphaned. Call it when no orphan could be mistaken
+ * for a child any more.
+ */
 export async function deleteAnchor(instance: KubernetesObject, kind: RunningKind): Promise<void> {
   const { client, signal } = kind.options;
   try {

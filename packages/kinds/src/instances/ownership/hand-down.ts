@@ -14,7 +14,10 @@ import type { RunningKind } from "../cache/running-kind.ts";
 import { ancestorsOf } from "../cluster/ancestors.ts";
 import type { PassContext } from "../context.ts";
 
-/** `listed`: an instance above still lists one of them, which a status that lags may explain. `foreign`: one of them belongs to no instance above. */
+/**
+ * The result of taking objects over from an instance above. `listed`: an instance above still lists one of them, which
+ * a status that lags may explain. `foreign`: one of them belongs to no instance above.
+ */
 type Handover = "taken" | "listed" | "foreign";
 
 /** Takes over the objects that an instance above no longer renders. The next apply replaces their labels and owner. */

@@ -63,7 +63,7 @@ test.for<[string, OwnerAim, Owners, Owners | undefined, More?]>([
   ["an orphan keeps only other owners", "orphan", [app, crd, other], [other], deleted],
   ["so does one that was created too late to be held", "orphan", [app, other], [other], deleted],
   ["an earlier instance's child is left to the sweep", "both", [crd], undefined, { ...deleted, holder: "earlier" }],
-  ["an inherited child is first released", "both", [app, crd], [app], { holder: "earlier" }],
+  ["an inherited child first loses the second owner", "both", [app, crd], [app], { holder: "earlier" }],
   ["so is a child from another cluster", "both", [app, abroad], [app]],
   ["so is a child from another kind", "both", [app, { ...crd, name: "sites.acme.example" }], [app]],
 ])("%s", ([, aim, before, after, more]) => {

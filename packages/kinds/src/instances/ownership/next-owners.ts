@@ -8,7 +8,10 @@ import { isManagedBy } from "../../record/owners.ts";
 import { hasSecondOwner, ordinaryOwnersOf, secondOwnedFor } from "../../record/second-owner.ts";
 import { isSecretOf } from "../secrets/generated-secret.ts";
 
-/** What the objects of an instance are to have as owners: the instance and, where one is held, the CRD; the instance alone; or neither. */
+/**
+ * What the objects of an instance are to have as owners: the instance and, where a second owner is needed, the CRD; the
+ * instance alone; or neither.
+ */
 export type OwnerAim = "both" | "instance" | "orphan";
 
 /** Whether some of an instance's objects must outlast the first moment of a foreground deletion. */
@@ -16,7 +19,7 @@ export function usesSecondOwner(instance: KubernetesObject): boolean {
   return hasDeleteHooks(instance) || lastOrderOf(instance) > 0;
 }
 
-/** Delete hooks need all objects. Otherwise, Kubernetes may collect the children that go first anyway. */
+/** Whether a child needs the second owner. Delete hooks need all objects; otherwise Kubernetes may collect those that go first anyway. */
 export function needsSecondOwner(record: ChildRecord | undefined, instance: KubernetesObject): boolean {
   return hasDeleteHooks(instance) || (record?.order ?? 0) < lastOrderOf(instance);
 }

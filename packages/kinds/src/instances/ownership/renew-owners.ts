@@ -1,4 +1,7 @@
-/** Kubernetes cannot follow an owner reference to a version that is no longer served, so such an object would never be collected. */
+/**
+ * Updates owner references after a new API version. Kubernetes cannot follow one to a version that is not served, and
+ * would never collect its object.
+ */
 import { isKept, type Parent } from "@slipway/deploy/engine";
 import { giveOwner } from "@slipway/deploy/internal";
 import type { KubernetesObject, OwnerReference } from "@slipway/objects";

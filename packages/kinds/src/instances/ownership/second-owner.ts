@@ -21,7 +21,7 @@ import { ensureAnchor, mayAnchor } from "./anchor.ts";
 import { nextOwners, type OwnerAim, usesSecondOwner } from "./next-owners.ts";
 
 interface Settled {
-  /** In their present state. */
+  /** The objects, in their state after the writes. */
   readonly objects: readonly KubernetesObject[];
   /** Why the server has refused the anchor, or a write that a deletion can do without. */
   readonly refusal: string | undefined;
@@ -63,7 +63,7 @@ function findingsOf(message: string | undefined): Findings {
   return message === undefined ? [] : [{ reason: "ChildrenNotHeld", message, recheckMs: 60_000 }];
 }
 
-/** Without the anchor, nothing gets the second owner, because orphans could not be told from children. */
+/** Gives objects the wanted owners. Without the anchor, none gets the second owner, because orphans could not be told from children. */
 export async function settleOwners(
   objects: readonly KubernetesObject[],
   wanted: OwnerAim,
@@ -91,13 +91,13 @@ export async function settleOwners(
   return { objects: settled, refusal };
 }
 
-/** @throws any other error */
+/** The message of a refusal. Any other error is thrown again. */
 function refusalIn(error: unknown): string {
   if (isRefusal(error)) return error.message;
   throw error;
 }
 
-/** Returns `undefined` if the object is gone. Rejects with a conflict if somebody else has changed its owners. */
+/** Sets an object's owners. Returns `undefined` if the object is gone. Rejects with a conflict if somebody else has changed its owners. */
 export async function writeOwners(
   live: KubernetesObject,
   owners: readonly OwnerReference[],

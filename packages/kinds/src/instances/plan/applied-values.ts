@@ -1,6 +1,7 @@
 /**
- * A fingerprint shows that nobody else has changed a child. It cannot show that the parent itself has, in a pass that ended
- * before it could record that. A digest of the values does.
+ * What a child's record keeps of its applied values. A fingerprint shows that nobody else has changed a child. It
+ * cannot show that the parent itself has, in a pass that ended before it could record that. A digest of the values
+ * does.
  */
 
 import type { Change } from "@slipway/deploy";
@@ -10,13 +11,13 @@ import { appliedBy, type FieldTree, isCompleteJob, valueAtPath } from "@slipway/
 import { sortedKeys } from "@slipway/objects/internal";
 
 export interface ChildEntry extends RecordEntry {
-  /** From {@link digestOfValues}. */
+  /** A digest of the applied values, from {@link digestOfValues}. */
   readonly values?: string | undefined;
   /** The fields that are no longer rendered, and that stay for another manager, or for lack of any. */
   readonly sharedFields?: readonly SharedField[] | undefined;
 }
 
-/** Covers the fields that `manager` has applied, except those for which a generation stands. The uid hides a Secret's values. */
+/** A digest of the fields that `manager` has applied, except those for which a generation stands. The uid hides a Secret's values. */
 function digestOfValues(live: KubernetesObject, manager: string): string {
   const { uid = "", generation } = live.metadata;
   const fields = appliedBy(live, manager)?.fieldsV1 ?? {};
@@ -24,7 +25,7 @@ function digestOfValues(live: KubernetesObject, manager: string): string {
   return sha256(formatJson([uid, valuesAt(live, covered)])).slice(0, 11);
 }
 
-/** A list counts as a whole. */
+/** The values of some managed fields. A list counts as a whole. */
 function valuesAt(value: JsonValue | undefined, fields: FieldTree): JsonValue {
   const names = sortedKeys(fields).filter((name) => name.startsWith("f:"));
   if (!isJsonObject(value) || names.length === 0) return value ?? null;
@@ -61,7 +62,7 @@ export function entryAfter(
   };
 }
 
-/** Keeps the status of a parent small. */
+/** The most shared fields that a child's record has, which keeps its parent's status small. */
 export const maxSharedFields = 5;
 
 /** The shared fields to record. After the apply only the record shows that they were the parent's, so it keeps them while they stay. */

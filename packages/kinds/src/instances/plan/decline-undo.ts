@@ -35,7 +35,7 @@ export function dueReturnOf(
   return { present, revision };
 }
 
-/** Returns `undefined` unless an instance is due to leave a withdrawn revision, and the stable one would take it off its data. */
+/** Keeps an instance on a withdrawn revision if the stable one would take it off its data. Returns `undefined` otherwise. */
 export async function declineUndo(
   instance: KubernetesObject,
   assigned: KindRevisions,

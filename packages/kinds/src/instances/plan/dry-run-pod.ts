@@ -14,7 +14,7 @@ export function changesTemplate(change: Change): boolean {
 
 interface PodDryRun {
   readonly pod: KubernetesObject;
-  /** Stands for the live template. */
+  /** The pod that stands for the live template, if the workload exists. */
   readonly live: KubernetesObject | undefined;
   /** Whether the rest of the plan may remove the cause of a refusal. */
   readonly mayLift: (refusal: string) => boolean;
@@ -40,7 +40,7 @@ export function preparePodDryRun(target: Target, plan: PassPlan): PodDryRun {
 
 const makers: Readonly<Record<string, string>> = { Deployment: "ReplicaSet", CronJob: "Job" };
 
-/** Has what the workload's controller would add, as far as validation and policies depend on it. */
+/** A pod from a workload's template, with what its controller would add, as far as validation and policies depend on it. */
 export function dryRunPodOf(workload: KubernetesObject): KubernetesObject {
   const ref = refOf(workload);
   const template = objectAt(workload, ...(podTemplatePath(ref) ?? []));
@@ -91,7 +91,7 @@ function withExistingReferences(
   return { pod: { ...pod, spec }, replaced: replaced.map(([kind]) => kind) };
 }
 
-/** Admission gives no codes, so a refusal is new if it has a word that the live template's lacks. Amounts and tags do not count. */
+/** Whether a refusal has a word that the live template's lacks, apart from amounts and tags. Admission gives no codes to compare. */
 export function isNewRefusal(next: string, live: string | undefined): boolean {
   const wordsOf = (text: string): string[] => text.split(/\W+/).filter((word) => /^\D+$/.test(word));
   const known = new Set(wordsOf(live ?? ""));

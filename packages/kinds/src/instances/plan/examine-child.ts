@@ -42,16 +42,16 @@ export interface Drift extends Pick<Conflict, "field" | "holder"> {
 }
 
 export interface ExaminedChild {
-  /** It is `blocked` if there is a problem. */
+  /** What the pass would do to the child. It is `blocked` if there is a problem. */
   readonly change: Change;
   readonly problem?: ChildProblem;
   readonly drift: readonly Drift[];
-  /** Whether its name is taken to be free without a read. @default false */
+  /** Whether the child's name is taken to be free without a read. @default false */
   readonly isUnread?: boolean;
 }
 
 export interface PassState extends Pick<ExamineContext, "desired" | "homeNamespace" | "newNamespaces"> {
-  /** Gains the children that the cache lacks, and newer states that are read. */
+  /** The live children. Examining them adds those that the cache lacks, and the newer states that it reads. */
   readonly live: Map<ObjectKey, KubernetesObject>;
   readonly entries: ReadonlyMap<ObjectKey, RecordEntry>;
   /** All rendered children. */
@@ -64,7 +64,10 @@ export const claimRightsAdvice =
 /** Carries a fault past the planner, which would take it for the server's opinion of the object. */
 class Interruption extends Error {}
 
-/** @throws if a request has lost a race */
+/**
+ * Compares a rendered child with the live one, by a dry run where that is needed.
+ * @throws if a request has lost a race
+ */
 export async function examineChild(target: Target, state: PassState, context: PassContext): Promise<ExaminedChild> {
   const { key, ref } = target;
   const { parent, client, signal } = context;
@@ -159,13 +162,16 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
   };
 }
 
-/** A manager loses a field that somebody changes. One that it still shares has its own value, so the conflict comes from the render. */
+/** Whether a manager still has a field. It would have lost one that somebody has changed, so a conflict then comes from the render. */
 function stillShares(manager: string, field: string, live: KubernetesObject | undefined): boolean {
   const own = live && appliedBy(live, manager)?.fieldsV1;
   return leavesOf(own ?? {}).some((path) => `.${formatSteps(path)}` === field);
 }
 
-/** @param live answers the first read of `key`. The planner reads again if that state was stale, which replaces it. */
+/**
+ * The client with which one child is planned. It reports refusals, and carries faults past the planner.
+ * @param live answers the first read of `key`. The planner reads again if that state was stale, which replaces it.
+ */
 function planningClient(
   key: ObjectKey,
   live: PassState["live"],

@@ -22,11 +22,14 @@ import { type DropDecision, type DropFacts, decideDropped } from "./prune-rules.
 export interface DroppedChild extends Pick<DropDecision, "prune" | "sparesData">, PassedClaims {
   readonly ref: ObjectRef;
   readonly live: KubernetesObject;
-  /** Whether it stays until the `post-upgrade` hooks have passed, so that an undo still finds it. */
+  /** Whether the child stays until the `post-upgrade` hooks have passed, so that an undo still finds it. */
   readonly byNewCode: boolean;
 }
 
-/** Only what has both the labels and the manager is a child: controllers and people copy labels to other objects. */
+/**
+ * Finds the children that are no longer rendered. A child needs both the labels and the manager, because labels get
+ * copied to other objects.
+ */
 export async function findDropped(
   { targets, hooks }: PreparedPass,
   context: PassContext,
@@ -68,7 +71,7 @@ export function dropFactsOf(live: KubernetesObject, context: PassContext): Omit<
   return { live, recorded: recorded.get(keyOf(live)), cause, readsCluster: mayVary(rendered.reads), isUnlisted };
 }
 
-/** Asks `decideDropped`. The search for data takes requests, so it is made only where its result decides. */
+/** Decides whether a dropped child goes. The search for data takes requests, so it is made only where its result decides. */
 export async function examineDropped(
   facts: DropFacts & PassedClaims,
   context: PassContext,

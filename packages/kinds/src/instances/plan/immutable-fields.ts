@@ -76,7 +76,7 @@ function isSetByOthers({ path, before, after }: ImmutableDifference, live: Kuber
   return labels.every((label) => textAt(before, label) === textAt(after, label));
 }
 
-/** Returns `undefined` if the child may be replaced. A Job's own claims go with it only by a tenant's edit. */
+/** What keeps a child from being replaced, if anything does. A Job's own claims go with it only by a tenant's edit. */
 export async function findObstacleToReplacing(
   change: Replacement,
   { isAdopted, wanted }: { readonly isAdopted: boolean; readonly wanted: readonly KubernetesObject[] },

@@ -5,7 +5,7 @@ import { type KubernetesObject, memberAt, objectAt } from "@slipway/objects";
 import type { Findings } from "../../record/findings.ts";
 import type { Cost } from "../consequences/verdicts.ts";
 
-/** On such a StatefulSet: the replicas that its render asks for. */
+/** On a StatefulSet that keeps its replicas: the replicas that its render asks for. */
 const renderedAnnotation = "slipway/rendered-replicas";
 
 type Scaling = Extract<Cost, { readonly reason: "ClaimsScaledAway" }>;

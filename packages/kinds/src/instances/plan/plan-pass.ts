@@ -27,7 +27,7 @@ import { findQuotaRoom } from "./quota-room.ts";
 import { weighRender } from "./weigh-render.ts";
 
 export interface PassPlan extends PreparedPass {
-  /** Present if nothing may be written. The plan then has no changes. */
+  /** Why nothing may be written, if that is so. The plan then has no changes. */
   readonly refusal?: Refusal | undefined;
   readonly problems: readonly ChildProblem[];
   readonly changes: readonly Change[];
@@ -35,10 +35,10 @@ export interface PassPlan extends PreparedPass {
   readonly unread: ReadonlySet<ObjectKey>;
   /** For each workload that follows live configuration, the checksums to record once it is applied. */
   readonly followed: ReadonlyMap<ObjectKey, Checksums>;
-  /** For the unique values of the wanted children. */
+  /** The requests for the unique values of the wanted children. */
   readonly requests: readonly UniqueRequest[];
   readonly dropped: readonly DroppedChild[];
-  /** A refused plan has them too. */
+  /** The consequences of the change, which a refused plan has too. */
   readonly costs: readonly Cost[];
   readonly drift: readonly Drift[];
   readonly live: LiveObjects;
@@ -112,7 +112,7 @@ export async function planPass(context: PassContext): Promise<PassPlan> {
   return { ...inOrder, problems, changes, unread, followed, requests, dropped, costs, drift };
 }
 
-/** A dry run cannot know that the pass will delete dropped children to make room in a quota. */
+/** Clears the refusals of a quota in which the pass will make room by deleting dropped children, which a dry run cannot know. */
 async function excuseSwaps(
   children: readonly ExaminedChild[],
   live: PassPlan["live"],
@@ -130,7 +130,7 @@ async function excuseSwaps(
   );
 }
 
-/** A Job with a short time to live may complete and disappear between two passes. */
+/** The children's records as the planner takes them. A Job that has completed and disappeared between two passes counts as complete. */
 function entriesOf({ parent, recorded, deleted = [] }: PassContext, live: PassPlan["live"]): PassPlan["entries"] {
   const completed = new Set(deleted.filter(isCompleteJob).map(({ metadata }) => metadata.uid));
   const entries = new Map<ObjectKey, RecordEntry>();

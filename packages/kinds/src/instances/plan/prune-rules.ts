@@ -18,27 +18,27 @@ export interface DropFacts {
   readonly others: "ready" | "waiting" | "refused" | "over quota" | "unreported";
   /** Whether the deletion lets a wanted child fit into its quota. @default false */
   readonly makesRoom?: boolean | undefined;
-  /** Whether new code has dropped it, whose `post-upgrade` hooks have yet to pass. @default false */
+  /** Whether new code has dropped the child, and its `post-upgrade` hooks have yet to pass. @default false */
   readonly awaitsHooks?: boolean | undefined;
-  /** Whether it is an Ingress or a route, and a new route does not work yet. @default false */
+  /** Whether the child is an Ingress or a route, and a new route does not work yet. @default false */
   readonly awaitsRoute?: boolean | undefined;
-  /** Whether a wanted child may still take it over, or waits for it to finish. @default false */
+  /** Whether a wanted child may still take this one over, or waits for it to finish. @default false */
   readonly isNeeded?: boolean | undefined;
-  /** Whether a wanted child may have depended on it, so that its old pods may still call it. @default false */
+  /** Whether a wanted child may have depended on this one, so that its old pods may still call it. @default false */
   readonly hadDependents?: boolean | undefined;
-  /** The wanted server that needs its volume, and so may never become ready beside it. @default none */
+  /** The wanted server that needs this child's volume, and so may never become ready beside it. @default none */
   readonly heir?: ObjectKey | undefined;
-  /** @default the child holds none */
+  /** The data that the child holds. @default none */
   readonly data?: FoundData | undefined;
 }
 
 export interface DropDecision {
   readonly goes: boolean;
-  /** Continues "because". */
+  /** Why the child goes or stays, as a clause that follows "because". */
   readonly why: string;
-  /** The child's record keeps this and `sparesData`, because later passes have other causes. */
+  /** When the child is pruned. Its record keeps this and `sparesData`, because later passes have other causes. */
   readonly prune: NonNullable<ChildRecord["prune"]>;
-  /** Whether it stays if it holds data, although `prune` is `Now`. */
+  /** Whether the child stays if it holds data, although `prune` is `Now`. */
   readonly sparesData: boolean;
   readonly awaitsEmpty?: true;
 }
@@ -67,7 +67,10 @@ export function decideDropped(facts: DropFacts): DropDecision {
   return goes("it is no longer rendered");
 }
 
-/** The record has no edges, so a wanted child counts as a dependent of an awaited one if it came later in the order. */
+/**
+ * Whether a wanted child may have depended on a dropped one. The record has no edges, so any that came later than an
+ * awaited one counts.
+ */
 export function hadDependents(dropped: ChildRecord | undefined, wanted: readonly (ChildRecord | undefined)[]): boolean {
   if (dropped?.isAwaited !== true) return false;
   return dropped.prune !== undefined || wanted.some((each) => (each?.order ?? 0) > (dropped.order ?? 0));
@@ -75,7 +78,7 @@ export function hadDependents(dropped: ChildRecord | undefined, wanted: readonly
 
 type Schedule = Omit<DropDecision, "goes" | "why">;
 
-/** Earlier releases could not prune a Namespace. One that they have left waits, because an upgrade deletes nothing. */
+/** When a Namespace is pruned. One that version 0.1 could not prune waits for the next change, because an upgrade deletes nothing. */
 function scheduleOfNamespace(facts: DropFacts): Schedule {
   const isLeft = facts.recorded?.prune !== undefined && facts.recorded.awaitsEmpty !== true;
   if (isLeft && !isAskedFor(facts.cause)) return { prune: "AfterNextChange", sparesData: false };

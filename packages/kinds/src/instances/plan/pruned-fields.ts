@@ -1,6 +1,7 @@
 /**
- * A server prunes the fields of a custom object that its schema lacks, and may do so without refusing the apply. Neither the
- * generation nor the managed fields show when the schema has them again, so a fingerprint proves nothing about them.
+ * Notices the fields that a server has pruned from a child. A server prunes the fields of a custom object that its
+ * schema lacks, and may do so without refusing the apply. Neither the generation nor the managed fields show when the
+ * schema has them again, so a fingerprint proves nothing about them.
  */
 
 import type { Target } from "@slipway/deploy";
@@ -24,7 +25,7 @@ export async function regainsField(
   return countPruned(target, next) < pruned;
 }
 
-/** No watch of an instance reports a change to the schema of its child. */
+/** Asks for a later pass if the server has pruned a child's field, because no watch reports a change to the child's schema. */
 export function findPrunedFields(targets: readonly Target[], live: LiveObjects): Findings {
   return targets.some((target) => countPruned(target, live.get(target.key)) > 0) ? [unwatchedFinding] : [];
 }

@@ -9,12 +9,18 @@ import type { PassContext } from "../context.ts";
 import { describeError } from "../status/refusals.ts";
 import { prepareIfValid } from "../targets.ts";
 
-/** A StatefulSet's pods have its name and a hash in one label, and a CronJob's Jobs have its name and a time. */
+/**
+ * The longest name that suits every kind. A StatefulSet's pods have its name and a hash in one label, and a CronJob's
+ * Jobs have its name and a time.
+ */
 const safeLength = 52;
 
 const suitsAll = (name: string): boolean => name.length <= safeLength && dns1035Label(name).length === 0;
 
-/** Asks the server by dry runs. A name that suits every built-in kind needs them only for custom children. */
+/**
+ * Finds out by dry runs whether a child cannot take a new instance's name. A name that suits every built-in kind needs
+ * them only for custom children.
+ */
 export async function refuseName(context: PassContext): Promise<Finding | undefined> {
   const { parent, cached, recorded, rendered } = context;
   if (cached.length > 0 || recorded.size > 0) return undefined;

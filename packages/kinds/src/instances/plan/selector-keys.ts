@@ -1,6 +1,6 @@
 /**
- * A Service's selector is one field for the server, so whoever adds a key takes all of it. Controllers for canary and blue-green releases
- * do that, and without their key the Service would send requests to pods that are not approved.
+ * A Service's selector is one field for the server, so whoever adds a key takes all of it. Controllers for canary and
+ * blue-green deployments do that, and without their key the Service would send requests to pods that are not approved.
  */
 import type { Target } from "@slipway/deploy";
 import { type JsonObject, type KubernetesObject, objectAt } from "@slipway/objects";
@@ -10,9 +10,10 @@ import { appliedBy, treeAt } from "@slipway/objects/facts";
 const othersAnnotation = "slipway/selector-keys-of-others";
 
 /**
- * Adds the keys that others have added beside ours. Those of a selector that was replaced would select no pod together with ours.
- *
- * @param changing the live children, if the render may have dropped a key since it was applied. A label of their pods is then ours.
+ * Adds to a Service's selector the keys that others have added beside ours. Those of a selector that was replaced would
+ * select no pod together with ours.
+ * @param changing the live children, if the render may have dropped a key since it was applied. A label of their pods
+ *   is then ours.
  */
 export function withKeysOfOthers(
   { ref, body }: Target,

@@ -31,13 +31,16 @@ import { type DroppedChild, dropFactsOf, examineDropped } from "./find-dropped.t
 import { isAlreadyKept } from "./keep-replicas.ts";
 
 export interface RenderCosts {
-  /** Outside a preview, only those that a pass has to act on. */
+  /** The consequences with their verdicts. Outside a preview, it has only those that a pass has to act on. */
   readonly costs: readonly Cost[];
   /** The wanted mounts of claims that nothing mounts yet. */
   readonly gained: readonly Mount[];
 }
 
-/** A pass guards against these itself, in case no check has foreseen them. The rules for pruning do so for a child with data. */
+/**
+ * The consequences that a pass guards against itself, in case no check has foreseen them. The rules for pruning do so
+ * for a child with data.
+ */
 const guarded: ReadonlySet<Consequence["reason"]> = new Set([
   "ClaimUnmounted",
   "ClaimCovered",
@@ -47,8 +50,7 @@ const guarded: ReadonlySet<Consequence["reason"]> = new Set([
 ]);
 
 /**
- * Makes no request unless the objects alone show a consequence.
- *
+ * Compares a render with the live children. It makes no request unless the objects alone show a consequence.
  * @param examined what the dry runs have found. Without it, only mounts and secrets are compared.
  */
 export async function weighRender(
@@ -118,7 +120,7 @@ async function findDeletions(
   return deletions;
 }
 
-/** Adds what only this controller knows. Returns `undefined` for a consequence that will not happen. */
+/** Adds to a consequence what only this controller knows. Returns `undefined` for a consequence that will not happen. */
 async function confirm(
   found: Consequence,
   changes: readonly Change[],

@@ -32,7 +32,10 @@ export function findUnreachable({ parent, cause, rendered, kind }: PassContext):
   });
 }
 
-/** A child that an earlier release has left behind has no uid. It stalls no definition, and is named until the instance's next edit. */
+/**
+ * Whether a version before 0.3 has left a child behind, and so without a uid. It stalls no definition, and is named
+ * until the next edit.
+ */
 export function isForgettable({ isLeftBehind, uid }: ChildRecord): boolean {
   return isLeftBehind === true && uid === undefined;
 }

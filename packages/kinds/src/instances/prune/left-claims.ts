@@ -60,7 +60,7 @@ export async function findLeftClaims(written: WrittenChildren, children: ChildRe
   return [...left, ...(await findUnmountedClaims(known, left, written))];
 }
 
-/** A claim that has lost its mount is named until it is gone or a server mounts it again, even if it is rendered or a tenant's own. */
+/** Finds the claims that have lost their mounts, even rendered ones and a tenant's own. Each is named until it is gone or mounted again. */
 async function findUnmountedClaims(known: Findings, left: Findings, written: WrittenChildren): Promise<Findings> {
   const { plan, problems, context } = written;
   const lost = plan.costs
@@ -87,7 +87,10 @@ function findingOfUnmount({ claim, isServed }: Mount): Finding {
   return { reason: "ClaimUnmounted", child: claim, by: isServed ? "server" : "job" };
 }
 
-/** The claims of a StatefulSet are in no cache, so they are listed once it has gone, and then for as long as one is left. */
+/**
+ * Finds the claims that are no longer wanted. Those of a StatefulSet are in no cache, so they are listed once it has
+ * gone, and while one is left.
+ */
 async function findUnwanted(
   known: Findings,
   children: ChildRecords,

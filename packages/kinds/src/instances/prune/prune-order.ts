@@ -31,8 +31,7 @@ export function dependentsOf(
 
 /**
  * The children that have to be gone before this one is deleted.
- *
- * @param going the unwanted children that are being deleted, or only wait for their turn
+ * @param going the unwanted children that are being deleted, or only wait for others to go first
  */
 export function goingBefore(
   child: KubernetesObject,

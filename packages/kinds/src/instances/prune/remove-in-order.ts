@@ -51,8 +51,7 @@ function findTerminating({ plan, context: { cached, parent } }: JudgedChildren):
 }
 
 /**
- * Deletes the children whose turn has come. The end of one that a finalizer holds causes the pass that goes on.
- *
+ * Deletes the children whose dependents are gone. The end of one that a finalizer holds causes the pass that goes on.
  * @param reasons why each child goes
  */
 async function deleteDependentsFirst(

@@ -10,10 +10,10 @@ import type { KindState } from "../cache/running-kind.ts";
 type Permission =
   | { readonly is: "allowed" }
   | { readonly is: "refused"; readonly message: string }
-  /** It is declared, but its CRD is not installed yet. */
+  /** The child's resource is in `creates`, but its CRD is not installed yet. */
   | { readonly is: "not served"; readonly message: string };
 
-/** What brings the kinds of well-known API groups. */
+/** What to install to get the kinds of well-known API groups. */
 const installers = new Map([
   ["barmancloud.cnpg.io", "CloudNativePG and its Barman Cloud plugin"],
   ["cert-manager.io", "cert-manager"],
@@ -23,7 +23,10 @@ const installers = new Map([
   ["postgresql.cnpg.io", "CloudNativePG"],
 ]);
 
-/** @throws {RightsDropped} if a render needs entries of `creates` that its revision had. Generated values are saved in a Secret. */
+/**
+ * Throws {@link RightsDropped} if a render needs entries of `creates` that its revision had and the definition lacks.
+ * Generated values need `secrets`.
+ */
 export function refuseDroppedRights(
   { children, generated }: ResolvedRender,
   { rights }: Revision,

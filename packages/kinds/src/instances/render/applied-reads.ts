@@ -7,7 +7,7 @@ import type { ReadRecord } from "../../render/read-record.ts";
 export type ChangedReads = ReadonlySet<Question["sort"]> | undefined;
 
 export interface AppliedReads {
-  /** The `status.reconciled` that was stored with the children of that render. */
+  /** The `status.reconciled` that was stored with the children of the render. */
   readonly reconciled: JsonValue | undefined;
   readonly reads: ReadRecord;
   /** The uids of the dropped children that are put down to `list`. */

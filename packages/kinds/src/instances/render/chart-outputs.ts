@@ -9,7 +9,7 @@ import { storedHooksOf } from "../../record/stored-hooks.ts";
 import type { FetchedRead } from "../../render/resolver.ts";
 
 export interface ChartOutputs {
-  /** For `status.reconciled.charts`: `INPUT=OUTPUT` for each chart, separated by spaces. */
+  /** The value of `status.reconciled.charts`: `INPUT=OUTPUT` for each chart, separated by spaces. */
   readonly digests: string;
   /** Whether the charts' objects stay as they are until the next revision or edit. */
   readonly isPostponed: boolean;
@@ -26,8 +26,9 @@ export function appliedOutputs(instance: KubernetesObject, revision: Revision): 
 }
 
 /**
- * Returns `undefined` for a render without charts. New values, such as a rotated secret, count as an edit. So does an install
- * or upgrade whose hooks are unfinished, because a postponed pass runs none.
+ * Decides whether helm's new output is postponed. Returns `undefined` for a render without charts. New values, such as
+ * a rotated secret, count as an edit. So does an install or upgrade whose hooks are unfinished, because a postponed
+ * pass runs none.
  */
 export function compareOutputs(
   fetched: readonly FetchedRead[],

@@ -17,7 +17,7 @@ export function listsAllChildren({ extent }: { readonly extent: RenderExtent }):
   return extent === "whole" || extent === "postponed";
 }
 
-/** The children of a provisional render are written, but no hook runs for it and the other children keep their records. */
+/** Whether a render is provisional: its children are written, but no hook runs for it, and the other children keep their records. */
 export function isProvisional({ extent }: { readonly extent: RenderExtent }): boolean {
   return extent === "postponed" || extent === "unfinished";
 }

@@ -29,7 +29,10 @@ export function readyWhenRuleOf(
 
 const compiledRules = new WeakMap<object, ReadinessRules>();
 
-/** @throws {Error} if a rule is invalid. */
+/**
+ * The compiled rules of a revision's setting `readiness`.
+ * @throws {Error} if a rule is invalid.
+ */
 export function readinessRulesOf({ readiness }: KindCode): ReadinessRules | undefined {
   if (readiness === undefined) return undefined;
   const rules = compiledRules.get(readiness) ?? compileReadinessRules(readiness, compilePredicate);

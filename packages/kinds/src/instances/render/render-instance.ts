@@ -49,30 +49,30 @@ import { capabilitiesFor } from "./revision-capabilities.ts";
 import { findUnlisted } from "./unlisted-children.ts";
 
 export interface Rendered {
-  /** Without those that cannot be applied before a CRD is installed. */
+  /** The rendered children, without those that cannot be applied before a CRD is installed. */
   readonly children: readonly Compiled[];
   readonly extent: RenderExtent;
-  /** Present if the render has actions. */
+  /** The objects that are marked with `action`, if there are any. */
   readonly actionMarks?: readonly ActionMark[] | undefined;
-  /** Names the first child whose kind is not served yet. */
+  /** A message about the first child whose kind the cluster does not serve yet. */
   readonly missingKind: string | undefined;
-  /** The author's fields, as the server will store them. */
+  /** The author's fields of the status, as the server will store them. */
   readonly status: JsonObject;
   readonly secret: KubernetesObject | undefined;
-  /** Values that are not in `secret` yet. */
+  /** The new values of `secret(key)`, which are not in the Secret yet. */
   readonly generated: Readonly<Record<string, string>>;
   readonly reads: ReadRecord;
   /** How the answers differ from those of the request's `applied`. */
   readonly changed: ChangedReads;
   /** The uids of the children that are dropped only because `list` returns something else. */
   readonly unlisted: AppliedReads["unlisted"];
-  /** `waiting for …`, if `need` lacks a value. `children` is then incomplete, and `status` empty. */
+  /** What `need` lacks, as `waiting for …`. `children` is then incomplete, and `status` empty. */
   readonly needs: string | undefined;
   /** The rules of `readyWhen`, if the render has any. */
   readonly ruleOf: ((child: KubernetesObject) => ReadinessRule | undefined) | undefined;
-  /** Whether the bundle is from a release whose controller pruned a Namespace only if the kind could list all in it. */
+  /** Whether the bundle is from an early version, whose controller pruned a Namespace only if the kind could list all in it. */
   readonly isEarlyBundle?: boolean | undefined;
-  /** Present if the render has Helm charts. */
+  /** What helm has given for the render's charts, if it has any. */
   readonly charts?: ChartOutputs | undefined;
 }
 
@@ -134,7 +134,7 @@ export function knownStateOf({ parent, cached }: Pick<RenderRequest, "parent" | 
   };
 }
 
-/** @throws the refusal that has hidden a child or the generated Secret. A render would take them for absent. */
+/** Throws the refusal that has hidden a child or the generated Secret, because a render would take them for absent. */
 function assertAllListed({ parent }: RenderRequest, { unlisted }: RunningKind): void {
   if (unlisted.size === 0) return;
   const generated = notedSecretOf(parent) === undefined ? [] : [secretRefOf(parent)];

@@ -18,11 +18,11 @@ export interface RenderRequest {
   readonly applied?: AppliedReads | undefined;
   /** Whether the instance has this revision and this spec now, unlike in a preview. @default false */
   readonly isLive?: boolean | undefined;
-  /** @default nothing is watched */
+  /** Hears each `lookup` and `list`, so that its answer can be watched. @default nothing is watched */
   readonly onRead?: ClusterAccess["onRead"];
 }
 
-/** A render from the cache that is compared with no earlier one, and watches nothing. */
+/** The request for a render from the cache that is compared with no earlier one, and watches nothing. */
 export function renderRequestFor(instance: KubernetesObject, revision: Revision, kind: RunningKind): RenderRequest {
   const parent = parentOf(instance, kind.name);
   return { parent, revision, secrets: new SecretValues(), cached: kind.children.of(parent) };

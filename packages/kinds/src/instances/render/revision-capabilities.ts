@@ -11,10 +11,13 @@ import { ifForbidden } from "../cluster/faults.ts";
 
 type Access = Pick<CachedClient, "client" | "signal">;
 
-/** A preview renders many instances with one revision. */
+/** The capabilities that were read for each revision, kept because a preview renders many instances with one. */
 const found = new WeakMap<Revision, Capabilities>();
 
-/** A revision that is not stored yet, or that the caller may not read, sees the cluster as it is now. */
+/**
+ * The capabilities that are stored with a revision. One that is not stored yet, or may not be read, gets those of the
+ * cluster as it is now.
+ */
 export async function capabilitiesFor(revision: Revision, access: Access): Promise<Capabilities> {
   const capabilities = revision.code.capabilities ?? found.get(revision) ?? (await read(revision.name, access));
   found.set(revision, capabilities);

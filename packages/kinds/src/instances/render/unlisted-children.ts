@@ -16,7 +16,10 @@ interface Comparison extends RenderRequest {
   readonly changed: ChangedReads;
 }
 
-/** Returns the uids of those children. If more than lists has changed, a render with the earlier lists tells which they are. */
+/**
+ * Returns the uids of the children that a changed list has dropped. If more than lists has changed, a render with the
+ * earlier lists tells which they are.
+ */
 export async function findUnlisted(
   comparison: Comparison,
   { children, reads, fetched, known }: ResolvedRender,

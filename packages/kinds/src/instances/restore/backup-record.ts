@@ -66,7 +66,7 @@ export async function saveBackupRecord(
   }
 }
 
-/** Returns the same record if it already has every completed Job among `children`. */
+/** Adds the completed Jobs among `children` to a record. Returns the same record if it has them all. */
 function withCompleted(
   record: InstanceRecord,
   children: readonly RecordedChild[],
@@ -116,8 +116,7 @@ export function restoredChildren(instance: KubernetesObject, rendered: Rendered,
 }
 
 /**
- * The members of a child's record which say that a Job has run, although a backup has left it out.
- *
+ * The fields of a child's record which say that a Job has run, although a backup has left it out.
  * @param jobIn gives the Job with the checksum that its configuration has in a namespace
  * @param completedSpec from its record before the backup
  * @param namespaces the Job's input counts as unchanged if only the name of the namespace in it differs

@@ -10,7 +10,7 @@ import { isJob, rollsOut } from "@slipway/objects/facts";
 import type { LiveObjects } from "../../record/children.ts";
 import { restoredRecordOf } from "../../record/instance-record.ts";
 
-/** On such a workload: that namespace. It outlasts the restored record, and serves the next restore too. */
+/** On a workload that was restored elsewhere: its former namespace. It outlasts the restored record, and serves the next restore too. */
 const namespaceAnnotation = "slipway/config-checksum-namespace";
 
 export function withRestoredChecksums(

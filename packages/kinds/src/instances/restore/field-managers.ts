@@ -1,4 +1,4 @@
-/** A child that comes back from a backup often has the restoring tool as its field manager, in place of its parent. */
+/** Gives a restored child back to its parent's field manager, in whose place it often has the restoring tool. */
 
 import type { Parent } from "@slipway/deploy/engine";
 import type { JsonPatchOperation, KubernetesObject } from "@slipway/objects";
@@ -55,7 +55,7 @@ export function reclaimPatch(
   return metadataPatch(live, { labels: { ...live.metadata.labels, ...parent.labels }, managedFields });
 }
 
-/** The tool stays the manager of a nested instance's record, so that {@link isRestoredWith} still knows that instance's children. */
+/** Reduces a restoring tool's entry to a nested instance's record, by which {@link isRestoredWith} still knows that instance's children. */
 function withOnlyRecord(entry: ManagedFieldsEntry): readonly ManagedFieldsEntry[] {
   const record = `f:${recordAnnotation}`;
   if (treeAt(entry.fieldsV1, ["f:metadata", "f:annotations", record]) === undefined) return [];

@@ -25,7 +25,7 @@ import { InstanceWriter } from "../cluster/instance-writer.ts";
 import { generatedAnnotation } from "../secrets/generated-secret.ts";
 import { hasClaims } from "./restored-claims.ts";
 
-/** Adds the copies to the entries of an instance's record. */
+/** Adds the records of the nested instances to their entries in an instance's record. */
 export function withNestedRecords(
   children: readonly RecordedChild[],
   instance: KubernetesObject,
@@ -40,7 +40,7 @@ export function withNestedRecords(
   });
 }
 
-/** It has only what no restored object would show, so that the outer record rarely changes. */
+/** What an outer record keeps of a nested instance: only what no restored object would show, so that it rarely changes. */
 function nestedRecordOf(instance: KubernetesObject): NestedRecord | undefined {
   const record = instanceRecordOf(instance);
   if (record === undefined) return undefined;

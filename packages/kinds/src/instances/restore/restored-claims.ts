@@ -1,4 +1,4 @@
-/** A claim may be all that a restore has brought back before its instance, and it need not have the instance's labels. */
+/** Finds restored claims. One may be all that a restore has brought back before its instance, and need not have the instance's labels. */
 
 import { type Compiled, type KubernetesObject, objectsAt, textAt } from "@slipway/objects";
 import { claimKind } from "../cache/resources.ts";

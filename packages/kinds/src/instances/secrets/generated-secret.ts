@@ -68,7 +68,7 @@ export async function readSecret(
   );
 }
 
-/** The name in the instance's annotation, if an instance of this name can have such a Secret in some namespace. */
+/** The name of the generated Secret in the instance's annotation, if an instance of this name can have such a Secret in some namespace. */
 export function notedSecretOf(parent: Parent): string | undefined {
   const noted = parent.object.metadata.annotations?.[generatedAnnotation];
   return noted?.slice(0, -8) === secretRefOf(parent).name.slice(0, -8) ? noted : undefined;

@@ -4,7 +4,7 @@ import { decodedDataOf, encodeBase64 } from "@slipway/objects/secrets";
 
 /** A value for `secret(key)`, and the entry of a Secret that it comes from. */
 export interface Seed {
-  /** As the generated Secret spells it. */
+  /** The key of `secret(key)`, as the generated Secret spells it. */
   readonly key: string;
   readonly value: string;
   readonly namespace: string;

@@ -15,12 +15,12 @@ import { isPaused } from "../../release/stored/instance.ts";
 
 /** What a pass knows about an instance's actions. */
 export interface ActionReport {
-  /** @default the render was not complete, so those of the previous pass stay */
+  /** The actions that the instance offers. @default the render was not complete, so those of the previous pass stay */
   readonly offered?: readonly string[] | undefined;
   readonly hooks?: readonly DeclaredHook[] | undefined;
-  /** @default the pass has not changed it */
+  /** The record of requests and runs. @default the pass has not changed it */
   readonly record?: ActionRecord | undefined;
-  /** @default those of the previous pass stay */
+  /** The verifications, with their results. @default those of the previous pass stay */
   readonly verifications?: readonly Verification[] | undefined;
   /** What the first open run waits for. @default whatever keeps the instance from being ready */
   readonly waitsFor?: string | undefined;
@@ -45,7 +45,7 @@ export function withActions(status: JsonObject, instance: KubernetesObject, repo
   const runs = objectsAt(stored, "runs").map((run) =>
     open.includes(run) ? { ...run, message: run === open[0] ? first : later } : run,
   );
-  const verifications = JSON.parse(JSON.stringify(report.verifications ?? verificationsOf(instance))); // without undefined members
+  const verifications = JSON.parse(JSON.stringify(report.verifications ?? verificationsOf(instance))); // without undefined fields
   return having({
     ...stored,
     offered,

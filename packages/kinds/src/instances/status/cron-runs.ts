@@ -29,9 +29,9 @@ export async function listJobsBeside(
 }
 
 /**
- * The status stands in for a Job that is gone or cannot be listed.
- *
- * @param known when the last run began that was seen to fail, or `""`. The status hides a failure while the next run is active.
+ * The latest run of a CronJob, if it has failed. The status stands in for a Job that is gone or cannot be listed.
+ * @param known when the last run began that was seen to fail, or `""`. The status hides a failure while the next run is
+ *   active.
  */
 export function findFailedRun(
   cronJob: KubernetesObject,
@@ -72,7 +72,7 @@ function failureTimeOf(job: KubernetesObject): string {
   return textAt(conditionOf(job, "Failed"), "lastTransitionTime") || beginOf(job);
 }
 
-/** Kubernetes writes all times in UTC, so they sort as text. */
+/** The latest of some times. Kubernetes writes them all in UTC, so they sort as text. */
 function latestOf(times: readonly string[]): string {
   return times.toSorted(byCodeUnit).at(-1) ?? "";
 }

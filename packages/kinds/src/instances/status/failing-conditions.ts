@@ -50,7 +50,7 @@ export interface BlameFacts {
   readonly isUnproven: (revision: string) => boolean;
 }
 
-/** Keeps the status of a parent small. */
+/** The most failing conditions that a child's record has, which keeps its parent's status small. */
 const maxNotes = 20;
 
 /** The condition that stands for the latest finished run of a CronJob. */
@@ -79,7 +79,10 @@ export function renewFailing(
   return Object.fromEntries(notes.slice(0, maxNotes));
 }
 
-/** A revision answers for a run that began after the move and follows no failure. So not even a fix waits for a schedule. */
+/**
+ * Blames a revision for a CronJob's failed run, if that began after the move and follows no failure. So not even a fix
+ * waits for a schedule.
+ */
 function blameForRun(before: ChildRecord["failing"], id: string, began: string, facts: BlameFacts): JsonObject {
   const { revision, now, movedAt, isChanged, isInOpenRelease } = facts;
   if (movedAt === undefined || Date.parse(began) <= Date.parse(movedAt)) return {};
@@ -125,7 +128,10 @@ export async function findFailingConditions(
   return { children, findings: findings.sort((a, b) => Number(b.regressedAt !== "") - Number(a.regressedAt !== "")) };
 }
 
-/** For a pass that does not get as far as the children. It may not know what to mask, so it quotes no message. */
+/**
+ * Finds the failing conditions for a pass that does not get as far as the children. It may not know what to mask, so it
+ * quotes no message.
+ */
 export function findFailingAmong(objects: Iterable<KubernetesObject>, instance: KubernetesObject): Findings {
   return [...objects]
     .filter((child) => isWantedBy(instance, child))
@@ -140,7 +146,10 @@ function failingAmong(seen: readonly Seen[]): readonly Seen[] {
   return seen.filter(({ health }) => health === "failing");
 }
 
-/** A regression stops the rollout at the kind's deadline. It ends with the rollout, which by itself causes no pass. */
+/**
+ * Marks a finding as a regression, which stops the rollout at the kind's deadline. It is polled, because the end of a
+ * rollout causes no pass.
+ */
 function withRegression(finding: Failing, regressedAt: string, { kind, host }: PassContext): Failing {
   if (regressedAt === "") return finding;
   const leftMs = Date.parse(regressedAt) + kind.deadlineMs - host.now().getTime();
@@ -169,7 +178,10 @@ function blameFactsOf(
   };
 }
 
-/** A nested instance stands for the children below it, which a revision of the outer kind can break too. */
+/**
+ * The judged conditions of a child. A nested instance stands for the children below it, which a revision of the outer
+ * kind can break too.
+ */
 function conditionsOf(
   object: KubernetesObject,
   isReady: boolean,

@@ -8,6 +8,7 @@ export class FaultTimer {
   #present: { readonly fault: Ranking["fault"]; readonly sinceMs: number } | undefined;
 
   /**
+   * Makes a wait of a stall whose fault has not lasted long yet.
    * @param reported the instance, if its status is about the same spec and revision as `report`
    * @param deadlineMs how long an outage may last
    */

@@ -23,7 +23,7 @@ export interface PassFacts {
   readonly objects: Iterable<KubernetesObject>;
   /** The revision that the pass has run. */
   readonly revision: string | undefined;
-  /** What else it has found. */
+  /** What else the pass has found. */
   readonly findings: Findings;
   /** The author's fields of the next status. */
   readonly own?: JsonObject | undefined;
@@ -31,8 +31,9 @@ export interface PassFacts {
 }
 
 /**
- * A ready root reports none. A ready nested instance stores them for its parent, which sees only its own children, but renews them only
- * when its status changes anyway. A release therefore costs no further writes.
+ * Findings for the recent moves in an instance's tree. A ready root reports none. A ready nested instance stores them
+ * for its parent, which sees only its own children, but renews them only when its status changes anyway. A release
+ * therefore costs no further writes.
  */
 export function findNewRevisions({ parent, objects, revision, findings, own = {}, now }: PassFacts): Findings {
   const { object: instance } = parent;

@@ -6,15 +6,18 @@ import { findingRows, onlyInforms, sentencesOf } from "./wording.ts";
 
 export interface Ranking extends Pick<Finding, "fault" | "recheckMs"> {
   readonly outcome: ReconcileOutcome;
-  /** The causes of the outcome, and then all that inform. @default none */
+  /** The findings that cause the outcome, and then all that only inform. @default none */
   readonly findings?: Findings | undefined;
-  /** Whether to look again although nothing changes, because what it waits for is not watched. */
+  /** Whether to look again although nothing changes, because what the instance waits for is not watched. */
   readonly polls: boolean;
 }
 
 const order: readonly string[] = Object.keys(findingRows);
 
-/** @param isLate whether the instance has waited past its kind's deadline */
+/**
+ * Chooses the finding that decides an instance's conditions, and words their message.
+ * @param isLate whether the instance has waited past its kind's deadline
+ */
 export function rankFindings(found: Findings, isLate = false): Ranking {
   const sorted = found.toSorted((a, b) => order.indexOf(a.reason) - order.indexOf(b.reason));
   const lead = sorted.find((each) => !onlyInforms(each));
@@ -42,7 +45,7 @@ export function rankFindings(found: Findings, isLate = false): Ranking {
   return { outcome, findings, polls: !isWatched || recheckMs !== undefined, fault: lead.fault, recheckMs };
 }
 
-/** Whether the cause says it already, as it does when it quotes a child's message. */
+/** Whether the message of the cause has a note already, as it does when it quotes a child's message. */
 function isQuoted(note: Finding, cause: string): boolean {
   if (note.reason === "ConditionFailing")
     return cause.includes(note.child.name) && cause.includes(note.message || note.cause || note.type);

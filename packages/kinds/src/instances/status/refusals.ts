@@ -19,13 +19,13 @@ import { annotateLine, pasteAdvice } from "./remedies.ts";
 export type ChildProblem = {
   readonly target: Target;
   readonly error?: unknown;
-  /** Whether the `pre-upgrade` hooks wait until it is solved. @default false */
+  /** Whether the `pre-upgrade` hooks wait until the problem is solved. @default false */
   readonly holdsHooks?: boolean;
 } & (
   | { readonly is: "foreign"; readonly live: KubernetesObject }
-  /** `isHandover`: an instance above this one has the values. */
+  /** Another instance has the child's unique values. With `isHandover`, that is an instance above this one. */
   | { readonly is: "value taken"; readonly values: readonly string[]; readonly isHandover: boolean }
-  /** The server has refused it. `reason` has the words of `@slipway/deploy`, if that has planned the change. */
+  /** The server has refused the child. `reason` has the words of `@slipway/deploy`, if that has planned the change. */
   | { readonly is: "refused"; readonly reason?: string }
   | ({ readonly is: "irreplaceable"; readonly change: Replacement } & Obstacle)
 );
@@ -58,13 +58,13 @@ export function foreignAmong(problems: readonly ChildProblem[]): readonly Kubern
   return problems.flatMap((each) => (each.is === "foreign" ? each.live : []));
 }
 
-/** Returns a fault only if every problem has a cause that may pass. */
+/** The fault behind some problems, if every one of them has a cause that may pass. */
 export function faultAmong(problems: readonly ChildProblem[]): Fault | undefined {
   const faults = problems.map(({ error }) => faultOf(error));
   return faults.includes(undefined) ? undefined : (faults.find((each) => each !== "outage") ?? faults[0]);
 }
 
-/** Returns `undefined` if nothing is refused. A name that is taken hides the other problems. */
+/** The finding for a refused render or refused children, if there are any. A name that is taken hides the other problems. */
 export function findingOfRefusal({ refusal, problems }: Refused, context: Wording): RefusalFinding | undefined {
   if (refusal?.is === "costs") {
     const more = findingOfRefusal({ problems }, context)?.message ?? [];
@@ -120,7 +120,7 @@ export function describeError(target: Target, error: unknown): string {
   return describeProblem(target, target.ref, fact + advice);
 }
 
-/** It never advises a deletion, after which the old code may make the child again. */
+/** Says why a child cannot be replaced, and what to do. It never advises a deletion, after which the old code may make the child again. */
 function describeObstacle(found: Obstacle, change: Replacement, context: Wording): string {
   const { ref, body } = change.target;
   if (found.obstacle === "data" && change.consented && isJob(ref)) {

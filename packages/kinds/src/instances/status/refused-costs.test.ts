@@ -30,7 +30,7 @@ async function wordsFor(next: KubernetesObject): Promise<{ summary: string; refu
   const context = {
     parent: { object: { metadata: { name: "shop" } } },
     cause: { by: new Set() },
-  } as unknown as PassContext; // the wording reads only these members
+  } as unknown as PassContext; // the wording reads only these fields
   return {
     summary: refused.map((each) => describeConsequence(each).text).join(),
     refusal: describeRefusedCosts({ is: "costs", refused, gained: mountsOf(next), wanted: [next] }, context),

@@ -39,7 +39,7 @@ export interface RefusedCosts {
 
 type Having<Reason> = Consequence & { readonly reason: Reason };
 
-/** `isParents`: the code of an outer kind asks for the change, so a line in this kind's code is no remedy. */
+/** What the advice depends on. With `isParents`, an outer kind's code asks for the change, so a line in this kind's code is no remedy. */
 type Setting = RenderedInstance & Pick<RefusedCosts, "gained"> & { readonly isParents: boolean };
 
 export function describeRefusedCosts(
@@ -50,7 +50,7 @@ export function describeRefusedCosts(
   const having = <Reason extends Consequence["reason"]>(reason: Reason): readonly Having<Reason>[] =>
     refused.filter((each): each is Having<Reason> => each.reason === reason);
   const unmounted = having("ClaimUnmounted");
-  // A StatefulSet whose claims are kept or released holds no data any more.
+  // A StatefulSet whose claims are kept or left behind holds no data any more.
   const isSettled = ({ ref }: Consequence): boolean =>
     unmounted.some(({ mount: { workload } }) => keyOf(workload) === formatObjectKey(ref) && !deletesClaims(workload));
   const deleted = having("DataDeleted").filter((each) => !isSettled(each));
@@ -100,7 +100,10 @@ function describeUnmounted(
   ];
 }
 
-/** Another program may not read the data, or may convert it for good, so keeping the earlier one comes first. */
+/**
+ * Begins the advice to keep a claim. Another image may not read the data, or may convert it for good, so keeping the
+ * earlier one comes first.
+ */
 function leadToKeepClaim(mount: Mount, successors: readonly Mount[], setting: Setting): string {
   const [change] = successors.flatMap((next) => imageChangeBetween(mount, next) ?? []);
   if (change === undefined) return "To keep it,";
@@ -114,7 +117,7 @@ function leadToKeepClaim(mount: Mount, successors: readonly Mount[], setting: Se
   ].join(" ");
 }
 
-/** The way that is left if no new volume can take the claim. */
+/** Says how to keep a claim that no new volume can take. */
 function howToKeep({ workload }: Mount, { wanted, isParents }: Setting): string {
   const mountIt = "go on mounting it under that name";
   if (isParents) return `${mountIt}: keep the value of the spec from which its name comes`;

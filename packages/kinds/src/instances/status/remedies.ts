@@ -14,7 +14,7 @@ export interface RenderedInstance {
 
 export const pasteAdvice = 'begin render with this call from "slipway/kinds":';
 
-/** Core ends a generated name with a hash, which differs between instances. */
+/** The hash with which core ends a generated name. It differs between instances. */
 const generatedEnd = /-c8[0-9a-f]{6}(?:-[\d*]+)?$/;
 
 const nameOf = ({ metadata }: KubernetesObject): string => metadata.name ?? "";
@@ -27,7 +27,7 @@ export function annotateLine(
   return remedy(name, JSON.stringify(selectorOf(child, rendering)));
 }
 
-/** Returns `undefined` if no child is left to carry the annotation. */
+/** The call of `annotate` that allows unmounting a claim, or `undefined` if no child is left to carry the annotation. */
 export function unmountLine(
   { claim, workload, isFromTemplate }: Mount,
   rendering: RenderedInstance,
@@ -37,7 +37,7 @@ export function unmountLine(
   return carrier && remedy("AllowUnmount", carrier, JSON.stringify(pattern));
 }
 
-/** Returns `undefined` if no child is left to carry the annotation. */
+/** The call of `annotate` that allows another data path, or `undefined` if no child is left to carry the annotation. */
 export function dataPathLine({ workload }: Mount, path: string, rendering: RenderedInstance): string | undefined {
   const carrier = carrierFor(workload, rendering);
   const steps = path.split("/").map((step) => replaceWords(step, rendering.instance, "{name}"));
@@ -54,7 +54,7 @@ function carrierFor(workload: KubernetesObject, rendering: RenderedInstance): st
   return carrier && JSON.stringify(selectorOf(carrier, rendering));
 }
 
-/** Returns `undefined` unless the new volume can be given the claims of the lost one. */
+/** The arguments of `keepClaim` that give a new volume the claims of a lost one, if that is possible. */
 export function keptClaimOf(lost: Mount, next: Mount, { wanted, instance }: RenderedInstance): KeptClaim | undefined {
   const { workload, volume } = next;
   const areTemplates = lost.isFromTemplate && next.isFromTemplate;
@@ -76,7 +76,7 @@ export function keptClaimOf(lost: Mount, next: Mount, { wanted, instance }: Rend
   );
   if (earlier.length === 0) return undefined;
 
-  // Charts shorten the release's name or add their own, so `*` for what the names share fits more instances than `{name}`.
+  // Charts shorten the Helm release's name or add their own, so `*` for what the names share fits more instances than `{name}`.
   const names = [volume, ...earlier.map(([, name]) => name)].filter((name) => hasWords(name, instance));
   const rivals = wanted.filter((each) => each !== workload && each.kind === workload.kind && mountsOf(each).length > 0);
   const words = nameOf(workload).split("-");
@@ -100,7 +100,10 @@ export function keepClaimLine({ workload, volume, earlier }: KeptClaim): string 
   return remedy("KeepClaim", `${JSON.stringify(workload)}, ${JSON.stringify(volume)}, { ${fields.join(", ")} }`);
 }
 
-/** With its earlier claims, a StatefulSet is the live one again, and may differ from that in an immutable field. */
+/**
+ * The call of `annotate` that allows replacing a StatefulSet, if with its earlier claims it differs from the live one
+ * in an immutable field.
+ */
 export function replacementLine(
   live: KubernetesObject,
   keptClaims: readonly KeptClaim[],

@@ -18,7 +18,10 @@ function mapFacts(finding: Finding, change: (text: string) => string): Readonly<
   return Object.fromEntries(Object.entries<string>(facts).map(([name, text]) => [name, change(text)]));
 }
 
-/** A render may make up a name from a secret. Only a finding that informs about existing objects keeps their names. */
+/**
+ * Masks the secrets in a finding. A render may make a name from one, so only a finding that informs about existing
+ * objects keeps their names.
+ */
 export function maskFinding(finding: Finding, secrets: SecretValues): Finding {
   const mask = (text: string): string => secrets.mask(text);
   if (finding.reason === "ConditionFailing")
@@ -31,7 +34,7 @@ export function maskFinding(finding: Finding, secrets: SecretValues): Finding {
   return { ...finding, ...mapFacts(finding, mask), ...(child && { child }) };
 }
 
-/** Returns `undefined` if there is nothing to store. */
+/** The stored form of a pass's findings, or `undefined` if there is nothing to store. */
 export function formatFindings({ findings = [], outcome }: Ranking): JsonObject | undefined {
   const brief = (text: string): string => shortenAroundRemedies(text, most.characters).toWellFormed();
   const some = [...groupBy(findings, ({ reason }) => reason).values()].flatMap((all) => all.slice(0, most.ofOneReason));

@@ -13,23 +13,23 @@ interface Row<Found> {
   readonly says: (finding: Found) => string;
   /** Makes one sentence of all findings of the row. @default each has its own */
   readonly lists?: (items: Items) => string;
-  /** A row with neither of these reasons only informs. */
+  /** The reason with which the finding stalls the instance. A row with neither `stalls` nor `waits` only informs. */
   readonly stalls?: StallReason;
   readonly waits?: "Waiting" | "Deleting" | "Paused";
   /** Whether the wait becomes a stall at the kind's deadline. */
   readonly expires?: true;
   /** Whether a watch tells when the stall or wait ends, so that nothing is polled. */
   readonly isWatched?: true;
-  /** Whether the findings that inform follow it in the message, as they do in that of a ready instance. */
+  /** Whether the findings that inform follow this one in the message, as they do in that of a ready instance. */
   readonly hasNotes?: true;
-  /** Whether it informs even after a finding that has no notes. */
+  /** Whether the finding is said even after one that lacks `hasNotes`. */
   readonly followsAny?: true;
   readonly onlyIfReady?: true;
-  /** Whether the message of a ready instance leaves it out. It is stored all the same. */
+  /** Whether the message of a ready instance leaves the finding out. It is stored all the same. */
   readonly isSilentIfReady?: true;
-  /** Whether the instances above report it too, because a tenant looks only at the outermost one. */
+  /** Whether the instances above report the finding too, because a tenant looks only at the outermost one. */
   readonly rises?: true;
-  /** Whether it says how to go on. It then rises also from an instance that is not ready, or is being deleted. */
+  /** Whether the finding says how to go on. It then rises also from an instance that is not ready, or is being deleted. */
   readonly isRemedy?: true;
 }
 
@@ -42,7 +42,10 @@ const shortNameOf = ({ child }: About): string => formatReference({ ...child, na
 const after = (lead: string) => (items: Items) => `${lead} ${listSome(items)}`;
 const forChildren = { waits: "Waiting", expires: true, hasNotes: true } as const;
 
-/** The first row that stalls or waits decides the conditions. The rows that inform follow it in their order. */
+/**
+ * A row for each reason of a finding, in the order of precedence. The first row that stalls or waits decides the
+ * conditions. The rows that inform follow it in their order.
+ */
 export const findingRows: { readonly [Reason in Finding["reason"]]: Row<Finding & { readonly reason: Reason }> } = {
   Paused: { waits: "Paused", isWatched: true, says: () => `Remove the annotation ${pausedAnnotation} to resume.` },
   WatchForbidden: { stalls: "NotAllowed", isWatched: true, says: (it) => `the kind ${it.message}` },

@@ -40,8 +40,9 @@ export async function deleteCopy(
 }
 
 /**
- * A Namespace, a volume or a CRD is kept without a mark. The finalizer of a kept custom object may delete something outside the
- * cluster, such as a bucket, which the copy shares with its original.
+ * Whether deleting an object may lose data that no search finds. A Namespace, a volume or a CRD is kept without a mark.
+ * The finalizer of a kept custom object may delete something outside the cluster, such as a bucket, which the copy
+ * shares with its original.
  */
 function mayHideData(live: KubernetesObject): boolean {
   const { finalizers = [] } = live.metadata;

@@ -29,14 +29,17 @@ export interface UniqueRequest extends ValueWish {
   readonly availability: Availability;
   /** For how long a value without a grant is still left to its former grantee, in milliseconds. */
   readonly yieldsMs?: number | undefined;
-  /** Whether an instance above has it, whose status does not list this one yet. */
+  /** Whether an instance above has the value, and its status does not list this one yet. */
   readonly isHandover?: boolean | undefined;
 }
 
 /** How long a grantee gets to take a lost grant again, before one that was waiting for it may. */
 const headStartMs = { here: 15_000, "before a restore": 600_000 } as const;
 
-/** @param problem what is wrong with the child already. One whose name is another's asks for nothing. */
+/**
+ * Asks for all unique values of one child, and returns a problem if one is taken.
+ * @param problem what is wrong with the child already. One whose name is another's asks for nothing.
+ */
 export async function requestValues(
   change: Change,
   live: KubernetesObject | undefined,
@@ -109,7 +112,7 @@ export async function judgeWish(
   return { ...related, availability: availabilityOf(related, grant), isHandover: above.some(isGrantee) };
 }
 
-/** Stores the request, unless another instance has been faster. */
+/** Grants a value to the instance that requests it, unless another instance has been faster. */
 export async function takeValue(request: UniqueRequest, { options }: RunningKind): Promise<UniqueRequest> {
   const grant = await options.grants?.update(
     request.value,
@@ -119,7 +122,7 @@ export async function takeValue(request: UniqueRequest, { options }: RunningKind
   return { ...request, availability: grant === undefined ? "taken" : availabilityOf(request, grant) };
 }
 
-/** A user's preview may lack the right to read grants. */
+/** Reads the grant of a value. A preview whose user lacks the right finds none. */
 async function readGrant(value: string, { options }: RunningKind): Promise<Grant | undefined> {
   const { grants, client, signal } = options;
   if (grants !== undefined) return grants.get(value);

@@ -28,7 +28,7 @@ import { mayStillHaveValue } from "./who-may-use.ts";
 interface Applied {
   readonly context: PassContext;
   readonly plan: { readonly requests: readonly UniqueRequest[] };
-  /** Of the children that are in their wanted state. */
+  /** The records of the children that are in their wanted state. */
   readonly entries: ReadonlyMap<ObjectKey, unknown>;
 }
 
@@ -98,7 +98,7 @@ function mayBeMarkedLater({ upcomingValues, kind }: PassContext): boolean {
   return definition.spec.hasUniqueValues === true && goal !== undefined && !upcomingValues?.revisions.includes(goal);
 }
 
-/** A child that cannot be read counts as live, unless its kind no longer makes such objects. */
+/** Whether a kind has an object's resource in `creates`. Only then does a child that cannot be read count as live. */
 export function mayCreateResourceOf({ state }: RunningKind, ref: ObjectRef): boolean {
   return state.definition.spec.creates.includes(resourceNameOf(ref, state.kinds));
 }

@@ -14,7 +14,7 @@ import { isProvisional } from "../render/extent.ts";
 import { renderRequestFor } from "../render/render-request.ts";
 import { prepareIfValid } from "../targets.ts";
 
-/** The revision that an instance is going to get, if that may have marks. */
+/** The revision that an instance is going to get, if that may mark unique values. */
 export function nextMarkingRevision(
   running: Revision | undefined,
   { latest, stable, rollout, revisions }: KindRevisions,
@@ -25,7 +25,7 @@ export function nextMarkingRevision(
   return !spec.hasUniqueValues || [latest, next].includes(running?.name ?? next) ? undefined : revisions.get(next);
 }
 
-/** What a pass needs in order to take and release values. */
+/** Finds the unique values that only an instance's next revision marks, which a pass needs in order to take and give up values. */
 export async function findUpcomingValues(next: Revision | undefined, context: PassContext): Promise<UpcomingValues> {
   const { parent, revision, kind, reader } = context;
   const later = next && (await renderWithRevision(next, parent.object, kind, reader));

@@ -18,7 +18,7 @@ export interface ValueWish {
   /** Whether the child has had the value since before it was marked. */
   readonly predatesMark?: boolean | undefined;
   readonly isReserved?: true | undefined;
-  /** The instances above it and directly below it. They share their values, so that a child can move between them. */
+  /** The instances above this one and directly below it. They share their values, so that a child can move between them. */
   readonly relatives?: readonly InstanceName[] | undefined;
 }
 

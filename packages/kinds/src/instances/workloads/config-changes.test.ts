@@ -104,7 +104,7 @@ test("a guess of a Secret's value cannot be tested without its uid", () => {
   expect([sums("Secret").size, sums("ConfigMap").size]).toEqual([2, 1]);
 });
 
-test("the checksum in a pod template covers the same Secrets as in earlier releases", () => {
+test("the checksum in a pod template covers the same Secrets as in earlier versions", () => {
   const sumOf = (pod: JsonObject) => {
     const [workload] = withConfigChecksums([workloadOf(pod, marked), targetOf(secretOf("1a"))], place as never);
     return textAt(workload?.body, "spec", "template", "metadata", "annotations", "slipway/config-checksum");

@@ -22,17 +22,17 @@ import type { PassContext } from "../context.ts";
 export interface ConfigSource {
   readonly ref: ObjectRef;
   readonly key: ObjectKey;
-  /** `Secret/login` */
+  /** The kind and the name, such as `Secret/login`. */
   readonly name: string;
-  /** Whether the pods start without it. */
+  /** Whether the pods start without the source. */
   readonly isOptional: boolean;
-  /** The entries without which they do not start. */
+  /** The entries without which the pods do not start. */
   readonly required: readonly string[];
   /** Whether the pods read an entry. */
   reads(entry: string): boolean;
 }
 
-/** By the name of a source. */
+/** Checksums of ConfigMaps and Secrets, by the `name` of each source. */
 export type Checksums = Readonly<Record<string, string>>;
 
 export function configSourcesOf(workload: KubernetesObject): readonly ConfigSource[] {
@@ -55,7 +55,7 @@ function entriesOf(reference: JsonObject): readonly string[] {
   return [reference, ...objectsAt(reference, "items")].map((each) => textAt(each, "key")).filter(Boolean);
 }
 
-/** A Secret's uid goes into its checksum, so that a reader of the status cannot test guesses of a password. */
+/** A checksum of some entries of a ConfigMap or Secret. A Secret's uid salts it, so that a reader of the status cannot test guesses. */
 export function checksumOf(object: KubernetesObject | undefined, counts: (entry: string) => boolean): string {
   const all = { ...objectAt(object, "data"), ...objectAt(object, "binaryData") };
   const entries = Object.entries(all).filter(([entry]) => counts(entry));
@@ -85,7 +85,7 @@ export function equivalentChecksums(
   return earlier.map((uid) => checksumOf({ ...object, metadata: { uid } }, counts));
 }
 
-/** The sources that both know, and that differ. */
+/** The names of the sources that have a checksum both before and now, and not the same one. */
 export function changedSources(before: Checksums, now: Checksums): readonly string[] {
   return Object.keys(now).filter((name) => (before[name] ?? now[name]) !== now[name]);
 }

@@ -1,4 +1,7 @@
-/** Under `OrderedReady`, Kubernetes never replaces a pod that is not ready, even after its template has been corrected. */
+/**
+ * Finds the pod that keeps a StatefulSet from updating. Under `OrderedReady`, Kubernetes never replaces a pod that is
+ * not ready, even after its template has been corrected.
+ */
 
 import { conditionOf, type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
 import { holdsUpRollout, isReady, positionOf, templateOf, updatesInOrder } from "@slipway/objects/facts";
@@ -46,7 +49,10 @@ export function unreadyMsOf(pod: KubernetesObject, nowMs: number): number {
   return nowMs - Date.parse(textAt(conditionOf(pod, "Ready"), "lastTransitionTime"));
 }
 
-/** Kubernetes may create a deleted pod from the current template again. Such a pod must not be deleted over and over. */
+/**
+ * Whether a pod predates its StatefulSet's last apply. Kubernetes may recreate a pod from the old template, which must
+ * not be deleted over and over.
+ */
 function isOlderThanSpec(pod: KubernetesObject, set: KubernetesObject): boolean {
   return objectsAt(set, "metadata", "managedFields").some(
     (entry) => entry.operation === "Apply" && textAt(entry, "time") >= textAt(pod, "metadata", "creationTimestamp"),

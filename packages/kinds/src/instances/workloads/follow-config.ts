@@ -28,7 +28,7 @@ import {
   readConfig,
 } from "./config-sources.ts";
 
-/** In a pod template, once such content has changed. */
+/** The annotation in a pod template that restarts the pods once followed content has changed. */
 const liveChecksum = "slipway/live-config-checksum";
 
 /** Returns the targets with the annotation that restarts their pods, and the checksums to record once they are applied. */

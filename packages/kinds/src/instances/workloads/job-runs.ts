@@ -11,13 +11,19 @@ import { digestOfAll } from "../cause/digests.ts";
 import { digestOfSettings, isByRevision } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
 
-/** Whether a chart's Job runs at every upgrade. One that an earlier release of Slipway has recorded does so from the next revision on. */
+/**
+ * Whether a chart's Job runs at every upgrade. One that an earlier version has recorded without `upgrade` does so from
+ * the next revision on.
+ */
 export function runsAtEveryUpgrade({ key, ref, body }: Target, { rendered, recorded, cause }: PassContext): boolean {
   if (!isJob(ref) || !rendered.charts?.upgradeJobs.includes(ref.name) || ignoreMark(body) !== undefined) return false;
   return isByRevision(cause) || !recorded.has(key) || recorded.get(key)?.upgrade !== undefined;
 }
 
-/** An upgrade is a revision or an edit, other than scaling, that changes a chart's values or what is rendered. */
+/**
+ * Whether a chart's Job has to run again: after a revision or an edit, other than scaling, that changes a chart's
+ * values or what is rendered.
+ */
 export function isDueAgain(target: Target, live: KubernetesObject | undefined, context: PassContext): boolean {
   const [record, { isWholeRender, isFirst }] = [context.recorded.get(target.key), context.cause];
   if (record === undefined || !runsAtEveryUpgrade(target, context) || !isWholeRender || isFirst) return false;
@@ -37,8 +43,7 @@ export function withPresentLabels(
 }
 
 /**
- * What to add to a child's record. The hashes are of the Job as it is rendered, without the labels that it has kept.
- *
+ * What to add to a Job's record. The hashes are of the Job as it is rendered, without the labels that it has kept.
  * @param applied absent while the Job's change is pending
  */
 export function recordRuns(

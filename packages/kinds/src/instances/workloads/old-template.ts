@@ -4,7 +4,7 @@ import { refOf } from "@slipway/objects/cluster";
 import { keptPodsOf } from "@slipway/objects/facts";
 import type { Finding } from "../../record/findings.ts";
 
-/** Goes by the workload's status, so it costs no request. */
+/** Finds the pods that keep an old template. It goes by the workload's status, so it costs no request. */
 export function findOldTemplate(workload: KubernetesObject): Finding | undefined {
   const kept = keptPodsOf(workload);
   const count = (name: string): number => numberAt(workload, "status", name) ?? 0;

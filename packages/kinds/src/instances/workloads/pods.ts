@@ -39,7 +39,7 @@ export function isStuckPod(pod: KubernetesObject): boolean {
   );
 }
 
-/** A pod that shows no error counts as failed once it has made no progress for so long. */
+/** How long a pod that shows no error may make no progress before it counts as failed. */
 export const startingMs = 30_000;
 
 /** Whether an init container is in its first run, which may be a long restore. Sidecars do not count. */

@@ -9,7 +9,7 @@ import type { PassContext } from "../context.ts";
 import type { Wait } from "../timing.ts";
 import { activePodsOf, isStuckPod, startingMs } from "./pods.ts";
 
-/** Returns `undefined` unless the object is a Job or Pod that is at work, and within its deadline. */
+/** The wait for a Job or Pod that is still at work and within its deadline, or else `undefined`. */
 export async function waitForPredecessor(live: KubernetesObject, context: PassContext): Promise<Wait | undefined> {
   const { kind, host } = context;
   if (kind.deadlineMs === 0 || !runsToEnd(refOf(live))) return undefined;
@@ -29,7 +29,7 @@ export async function isStuckJob(live: KubernetesObject | undefined, context: Pa
   return !isFinishing && !(await isAtWork(live, context));
 }
 
-/** A Job whose pods cannot start, or that waits to retry, has nothing to finish. */
+/** Whether a Job has work to finish. One whose pods cannot start, or that waits to retry, has none. */
 async function isAtWork(job: KubernetesObject, context: PassContext): Promise<boolean> {
   const nowMs = context.host.now().getTime();
   const count = (name: string): number => numberAt(job, "status", name) ?? 0;
@@ -42,7 +42,7 @@ async function isAtWork(job: KubernetesObject, context: PassContext): Promise<bo
   );
 }
 
-/** A pod whose volume cannot be mounted shows no error. No container of it has begun any work. */
+/** Whether no container of a pod has started in time. That is the only sign of a volume that cannot be mounted. */
 function hasNotStarted(pod: KubernetesObject, nowMs: number): boolean {
   const containers = ["initContainerStatuses", "containerStatuses"].flatMap((list) => objectsAt(pod, "status", list));
   return (

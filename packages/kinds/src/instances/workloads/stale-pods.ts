@@ -34,7 +34,10 @@ interface StartedConfig extends JsonObject {
   readonly changed?: { readonly to: string; readonly at: string };
 }
 
-/** @param live the children after the writes of this pass */
+/**
+ * Records the values that a workload's pods have started with, and returns a finding if they have changed since.
+ * @param live the children after the writes of this pass
+ */
 export async function findStalePods(
   target: Target,
   live: LiveObjects,

@@ -34,7 +34,7 @@ export class BuildInputs {
     this.#files = files;
   }
 
-  /** Must be the first plugin, to see each file and import before the bundler does. */
+  /** The plugin that notes each file and import. It must be the first, to see them before the bundler does. */
   plugin(cwd: string): Plugin {
     return {
       name: "inputs",
@@ -47,7 +47,10 @@ export class BuildInputs {
     };
   }
 
-  /** Returns `undefined` if an input is unknown, or has changed during the build, even if it was changed back. */
+  /**
+   * The facts that the build depends on, or `undefined` if an input is unknown, or has changed during the build, even
+   * if it was changed back.
+   */
   finish(): RecordedFileFacts | undefined {
     this.#try(() => {
       const read = Object.entries(this.#facts.content).filter(([, digest]) => digest !== "");
@@ -101,7 +104,7 @@ export class BuildInputs {
     });
   }
 
-  /** Returns whether anything is there. */
+  /** Notes what an import of a path may mean, and returns whether anything is there. */
   #addPath(path: string): boolean {
     const isNew = this.#facts.candidates[path] === undefined;
     const found = this.#files.candidates(path);
@@ -155,7 +158,7 @@ export class BuildInputs {
     );
   }
 
-  /** Returns whether there is such a file. */
+  /** Notes the digest of a file, and returns whether the file exists. */
   #addContent(file: string): boolean {
     this.#facts.content[file] = this.#files.content(file);
     return this.#facts.content[file] !== "";

@@ -18,7 +18,7 @@ export interface BuiltKind {
   readonly objects: KubernetesObject[];
   /** The author's own files, with absolute paths. */
   readonly files: string[];
-  /** The keys that its `config` schema declares. @default it has no such schema */
+  /** The keys that the kind's `config` schema declares. @default it has no such schema */
   readonly configKeys?: readonly string[] | "any" | undefined;
 }
 
@@ -60,7 +60,7 @@ function keysOf(schema: JsonObject | undefined): BuiltKind["configKeys"] {
   return isOpen ? "any" : Object.keys(objectAt(schema, "properties"));
 }
 
-/** Schemas do not record where they were written, so this follows a field's path through the text. */
+/** Guesses the line of a field by following its path through the text, because schemas do not record where they were written. */
 function lineOf(path: string, source: string): string {
   let at = -1;
   for (const name of path.match(/[A-Za-z_]\w*/g) ?? []) {

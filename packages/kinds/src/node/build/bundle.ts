@@ -14,7 +14,7 @@ import { ownCode, ownFile } from "./own-code.ts";
 import { describeUnknownExtension, textFiles, textModuleTypes } from "./text-files.ts";
 import { withoutRollout } from "./without-rollout.ts";
 
-/** In base64 this stays under 1 MiB, and so within what etcd stores for one object. */
+/** The largest bundle with its source map. In base64 it stays under 1 MiB, and so within what etcd stores for one object. */
 const MAX_GZIPPED_KIB = 700;
 
 const here = fileURLToPath(import.meta.url);
@@ -25,7 +25,7 @@ export interface Bundle {
   readonly bundle: string;
   readonly sourceMap: string;
   readonly files: string[];
-  /** The Helm charts in it, if there are any. */
+  /** The Helm charts in the bundle, if there are any. */
   readonly charts: readonly string[] | undefined;
   /** What the module or its libraries use, as `definition/format.ts` names it. */
   readonly calls: readonly string[];
@@ -133,7 +133,7 @@ export async function bundleModule(module: string, inputs: BuildInputs, keepsRol
 
 const ENTRY = "\0entry";
 export const BUILTIN = "\0builtin:";
-/** A project with the separate packages uses the second name. */
+/** The names under which `slipway/testing` is imported. A project with the separate packages uses the second name. */
 export const testingEntries: readonly string[] = ["slipway/testing", "@slipway/cli/testing"];
 
 /** Keeps stand-ins out of what is published. */

@@ -58,7 +58,7 @@ function openFolder(): string {
   return folder;
 }
 
-/** Drafts that a killed process has left count like entries. */
+/** Keeps the cache within its limits. Drafts that a killed process has left count like entries. */
 function dropLeastUsed(folder: string): void {
   const entries = readdirSync(folder)
     .filter((name) => /^[0-9a-f]{64}(?:\.[0-9a-f-]{36})?$/.test(name))

@@ -18,7 +18,7 @@ interface Entry {
   readonly compiled: CompiledModule;
 }
 
-/** Returns the module's last result if all that it was made from is the same. Failures are not kept. */
+/** Bundles and describes a module, or returns its last result if all that it was made from is the same. Failures are not kept. */
 export async function compileModule(module: string, files: FileFacts): Promise<CompiledModule> {
   const key = ["module", module, process.env.NODE_PATH];
   const cached = readCached<Entry>(key);

@@ -1,4 +1,4 @@
-/** Finds the members of `render`'s context that a module uses, because some need a newer format. */
+/** Finds the fields of `render`'s context that a module uses, because some need a newer format. */
 import type { Plugin } from "rolldown";
 
 interface SyntaxNode {
@@ -20,14 +20,14 @@ interface SyntaxNode {
   readonly body?: unknown;
 }
 
-/** Among the members of a value: it is passed on as a whole. */
+/** Stands among the used fields of a value that is passed on as a whole. */
 const PASSED_ON = "*";
 
-/** Reads the author's files during a build. If the context is passed on, any function's parameter may be it. */
+/** A plugin that finds the used fields during a build. If the context is passed on, any function's parameter may be it. */
 export function contextFields(mayDefineKind: (file: string, code: string) => boolean): {
   plugin: Plugin;
   found(): string[];
-  /** Whether it calls `secret` with options. Where that does not show, an older controller fails the render. */
+  /** Whether the module calls `secret` with options. Where that does not show, an older controller fails the render. */
   hasSecretOptions(): boolean;
 } {
   const [ofRender, ofAny]: [string[][], string[]] = [[], []];
@@ -61,14 +61,14 @@ export function contextFields(mayDefineKind: (file: string, code: string) => boo
   return { plugin, found, hasSecretOptions: () => hasOptions && found().includes("secret") };
 }
 
-/** A module's own function of that name, which makes a Secret, must not raise its format. */
+/** Whether a node calls `secret` with its options. A module's own function of that name must not raise its format. */
 function isSecretWithOptions({ callee, arguments: args }: SyntaxNode): boolean {
   if (nameOf(callee?.property ?? callee) !== "secret") return false;
   const names = args?.[1]?.properties?.map(({ key }) => nameOf(key) ?? "") ?? [];
   return names.length > 0 && names.every((name) => ["format", "length", "bytes"].includes(name));
 }
 
-/** The members that `scope` takes from the value that is bound to `pattern`. */
+/** The fields that `scope` takes from the value that is bound to `pattern`. */
 function fieldsOf(pattern: SyntaxNode | null | undefined, scope: unknown, seen: readonly unknown[] = []): string[] {
   if (pattern?.type === "AssignmentPattern") return fieldsOf(pattern.left, scope, seen);
   if (pattern?.type === "ObjectPattern") {
@@ -97,7 +97,7 @@ function nameOf(key: SyntaxNode | undefined): string | undefined {
   return key?.name ?? (typeof key?.value === "string" ? key.value : undefined);
 }
 
-/** @param enter returns whether to go on into the node's parts */
+/** Walks a syntax tree, and goes into the parts of each node for which `enter` returns `true`. */
 function visit(node: unknown, enter: (node: SyntaxNode) => boolean): void {
   if (typeof node !== "object" || node === null || !enter(node)) return;
   for (const part of Object.values(node)) visit(part, enter);

@@ -59,7 +59,7 @@ function readFolder(path: string): Folder {
   return { realPath: realpathSync.native(path), byStem };
 }
 
-/** Some file systems ignore case and Unicode's forms. */
+/** A file's name without the extensions of code, and in one case and Unicode form, which some file systems ignore. */
 function stemOf(name: string): string {
   return name
     .normalize()

@@ -8,7 +8,7 @@ import { KindError } from "./kind-error.ts";
 import { ownFile } from "./own-code.ts";
 import { textModuleTypes } from "./text-files.ts";
 
-/** A stand-in runs in this process, with Node's own modules, and needs only one function of `slipway/testing`. */
+/** Resolves the imports of a stand-in, which runs in this process with Node's own modules, and needs one function of `slipway/testing`. */
 const standInModules: Plugin = {
   name: "stand-in",
   resolveId(specifier) {

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { byCodeUnit } from "@slipway/objects";
 
 const here = fileURLToPath(import.meta.url);
-/** `src` or `dist` of this package. */
+/** The folder `src` or `dist` of this package. */
 export const ownCode: string = resolve(here, "../../..");
 export const ownFile = (path: string): string => join(ownCode, path + extname(here));
 
@@ -18,7 +18,7 @@ let files: readonly string[] | undefined;
 let digest: string | undefined;
 let isRunning: boolean | undefined;
 
-/** Stands for Slipway's version, whose number is the same for many commits. */
+/** A digest of Slipway's own code. It stands for the version, whose number is the same for many commits. */
 export function digestOfOwnCode(): string {
   digest ??= ownFiles()
     .reduce((sum, file) => sum.update(`\0${file}\0`).update(readFileSync(file)), createHash("sha256"))
@@ -27,7 +27,7 @@ export function digestOfOwnCode(): string {
   return digest;
 }
 
-/** Whether that digest is of the code that runs. Slipway may have been compiled or upgraded since this process began. */
+/** Whether {@link digestOfOwnCode} is of the code that runs. Slipway may have been compiled or upgraded since this process began. */
 export function runsDigestedCode(): boolean {
   isRunning ??= ownFiles().every((file) => statSync(file).ctimeMs < performance.timeOrigin);
   return isRunning;

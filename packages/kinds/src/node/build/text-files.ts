@@ -21,7 +21,7 @@ export function describeUnknownExtension(file: string): string | undefined {
   return `this file is read as code because of its name. To import it as text, let the name end in ${choice}.`;
 }
 
-/** The sandbox holds a text several times over while it loads a bundle. */
+/** The largest text that can be imported. The sandbox holds it several times over while it loads a bundle. */
 const maxTextMib = 4;
 
 /** Decodes imported text as manifests are decoded, and with LF for line ends, so that every checkout builds the same code. */

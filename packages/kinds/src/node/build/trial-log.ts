@@ -10,11 +10,11 @@ import { readCached, writeCached } from "./cache.ts";
 
 interface Trial {
   readonly kind: KindSpec;
-  /** See {@link tryKind}. */
+  /** Whether the renders must come to their end, for the warnings that they print. */
   readonly isWhole: boolean;
   /** The text of the module's own files. @default fewer mistyped names are found */
   readonly source?: string | undefined;
-  /** `inputs` differs whenever the checker's verdicts may. @default children are not validated */
+  /** How children are validated. `inputs` differs whenever the checker's verdicts may. @default children are not validated */
   readonly checks?: { readonly inputs: unknown; load(): Promise<ChildChecker> } | undefined;
 }
 
@@ -68,7 +68,7 @@ export async function logTrials(trials: readonly Trial[], log: (line: string) =>
   }
 }
 
-/** Differs for another helm. It is `undefined` if there is none. */
+/** A text that differs for another helm, or `undefined` if there is none. */
 async function identifyHelm(): Promise<string | undefined> {
   const path = await findHelm(process.env.PATH ?? "").catch(() => undefined);
   return path && `${path} ${(await stat(path)).ctimeMs}`;

@@ -1,4 +1,4 @@
-/** The `rollout` setting is stored beside the bundle. Inside it, holding a namespace would make a new revision. */
+/** Takes the `rollout` setting out of a bundle. It is stored beside it, because otherwise holding a namespace would make a new revision. */
 import type { Plugin } from "rolldown";
 
 interface SyntaxNode {
@@ -34,7 +34,7 @@ export function withoutRollout(mayDefineKind: (file: string, code: string) => bo
 
 type Span = readonly [start: number, end: number];
 
-/** The `rollout` of each object that is passed to `defineKind` or looks like a kind, up to the next member or the closing brace. */
+/** The `rollout` of each object that is passed to `defineKind` or looks like a kind, up to the next field or the closing brace. */
 function findSettings(node: unknown, isArgument = false): readonly Span[] {
   if (typeof node !== "object" || node === null) return [];
   const { type, properties = [], end, callee, arguments: given } = node as SyntaxNode; // all but the positions are optional

@@ -9,7 +9,7 @@ export class ControllerMetrics {
   readonly onPass: (definition: string, reason: string, seconds: number) => void;
   readonly onError: (definition: string) => void;
 
-  /** @param statistics returns `undefined` while this process is not the leader */
+  /** Registers the metrics. `statistics` returns `undefined` while this process is not the leader. */
   constructor(statistics: () => readonly KindStatistics[] | undefined) {
     const registers = [this.registry];
     collectDefaultMetrics({ register: this.registry });

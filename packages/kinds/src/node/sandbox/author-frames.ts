@@ -2,7 +2,7 @@ import { decode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
 
 export interface Frame {
   readonly name: string;
-  /** `file:line:column`, the file relative to the module's folder. */
+  /** The place as `file:line:column`, with the file relative to the module's folder. */
   readonly place: string;
 }
 

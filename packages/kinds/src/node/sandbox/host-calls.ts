@@ -15,7 +15,7 @@ import type { Answer, Lookup, RenderInput } from "../../render/renderer.ts";
 import type { Frame } from "./author-frames.ts";
 import { secretCalls } from "./secret-calls.ts";
 
-/** A render that observes more children, or longer names, is taken to have observed all. */
+/** How many calls of `observed` are noted, and how long each may be. A render beyond that is taken to have observed all children. */
 const MAX_OBSERVED = { count: 2000, length: 1000 } as const;
 const MAX_LOG_LINES = 100;
 const urlParts = "href origin protocol username password host hostname port pathname search hash".split(" ");
@@ -76,7 +76,7 @@ export function createAnswerer(
   };
 }
 
-/** Integers beyond 2^53 are rounded, as `JSON.parse` would round them. */
+/** Writes a value as JSON for the sandbox. Integers beyond 2^53 are rounded, as `JSON.parse` would round them. */
 export function toJson(value: unknown): string {
   try {
     return JSON.stringify(value);

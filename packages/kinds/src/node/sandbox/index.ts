@@ -87,13 +87,16 @@ export function createRenderer({ log, warmsUp }: RendererOptions = {}): Renderer
   };
 }
 
-/** The first render reports a sandbox that cannot start. */
+/** Runs a loop in the sandbox, so that V8 optimizes the engine. A failure to start is left for the first render to report. */
 function warmUp(threads: Threads): void {
   const bundle = gzipSync("for (let step = 0; step < 50000; step++);").toString("base64");
   threads.run({ revision: "warm-up", code: { bundle } }).catch(() => {});
 }
 
-/** @throws if the module has changed the built-in objects that its result is made with. */
+/**
+ * Checks what a bundle has returned, and makes the result of the render from it.
+ * @throws if the module has changed the built-in objects that its result is made with.
+ */
 function resultOf(
   { children, status, needs, verdicts = [], used, selections }: Rendering,
   { name: instance, hasPlaceholders }: RenderInput,

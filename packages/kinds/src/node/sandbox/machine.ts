@@ -4,7 +4,7 @@ import { GUEST_FUNCTION, HOST_FUNCTION, type Thrown } from "../../guest/protocol
 
 const MIB = 1024 * 1024;
 const PAGE = 65_536;
-/** This build of QuickJS lays out its memory as static data, a stack of this size, and then the heap. */
+/** The size of the stack, which this build of QuickJS lays out between its static data and the heap. */
 const STACK_SIZE = 5 * MIB;
 export const HEAP_MIB = 64;
 
@@ -62,7 +62,7 @@ export type RunResult =
  * memory, which a snapshot would miss. Values are rarely freed, because restoring a snapshot discards them all.
  */
 export class Machine {
-  /** After a limit or a trap, much memory is in use or the stack pointer is wrong. Use a new machine then. */
+  /** Whether the machine must be replaced. After a limit or a trap, much memory is in use or the stack pointer is wrong. */
   isSpent = false;
   #quickJs!: QuickJs;
   #memory!: Buffer;
@@ -117,7 +117,7 @@ export class Machine {
     });
   }
 
-  /** Only for a machine that has done nothing but `load`, so that the heap ends where the zeros begin. */
+  /** Copies the machine's state. It must have done nothing but `load`, so that the heap ends where the zeros begin. */
   snapshot(): MachineSnapshot {
     const zeros = Buffer.alloc(PAGE);
     let end = this.#memory.length;

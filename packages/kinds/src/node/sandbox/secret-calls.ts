@@ -9,7 +9,10 @@ import { entryOfKey } from "../../render/secret-keys.ts";
 
 const ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 const MAX_SECRETS = 1000;
-/** Shorter values occur in texts by chance, so they could be neither masked nor found in an adopted Secret. */
+/**
+ * The sizes of a generated value. Shorter ones occur in texts by chance, so they could be neither masked nor found in
+ * an adopted Secret.
+ */
 const SIZES = { min: 8, usual: 32, max: 1024 } as const;
 
 const patterns: Readonly<Record<NonNullable<SecretOptions["format"]>, RegExp>> = {
@@ -18,7 +21,10 @@ const patterns: Readonly<Record<NonNullable<SecretOptions["format"]>, RegExp>> =
   base64: /^(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/,
 };
 
-/** @param generated gains the new values, by their entries */
+/**
+ * Returns the function that answers `secret` during one render.
+ * @param generated gains the new values, by their entries
+ */
 export function secretCalls(
   { secrets, emptyKeyCommand, hasPlaceholders }: RenderInput,
   generated: Map<string, string>,
@@ -53,7 +59,7 @@ export function secretCalls(
   };
 }
 
-/** A preview gets no such advice: the code that still runs would fill the key again, in the form that does not fit. */
+/** Says how to replace one instance's value. A preview does not, because the running code would fill the key again in the old form. */
 function adviseEmptying(entry: string, command: string | undefined): string {
   return command === undefined ? "" : `To replace only this instance's, run ${command.replace("{key}", entry)}. `;
 }
@@ -77,7 +83,7 @@ function findProblem(options: JsonValue): string | undefined {
   return undefined;
 }
 
-/** Only what is asked for counts, so that a value that was adopted or set by hand may have any other property. */
+/** Says how a value fails the given options. Defaults do not count, so that an adopted or hand-made value may have any other form. */
 function findMisfit(value: string, { format, length, bytes }: SecretOptions): string | undefined {
   if (format !== undefined && !patterns[format].test(value)) return `is not ${format}`;
   if (length !== undefined && [...value].length !== length) return "has another length";
@@ -86,7 +92,10 @@ function findMisfit(value: string, { format, length, bytes }: SecretOptions): st
   return size === bytes ? undefined : "has another number of bytes";
 }
 
-/** @param seed makes it a placeholder, which is the same on every run */
+/**
+ * Makes a random value for `secret`.
+ * @param seed makes it a placeholder, which is the same on every run
+ */
 function generate({ format = "alphanumeric", length, bytes }: SecretOptions, seed: string | undefined): string {
   if (format === "alphanumeric") {
     const count = length ?? SIZES.usual;

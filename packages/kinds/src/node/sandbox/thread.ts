@@ -7,14 +7,14 @@ import type { Engine } from "./machine.ts";
 
 declare const WebAssembly: { compile(bytes: Uint8Array): Promise<object> };
 
-/** Ends work that the engine does not count, such as a loop of huge string operations. */
+/** The time limit of a job. It ends work that the engine does not count, such as a loop of huge string operations. */
 const MAX_SECONDS = 30;
 
-/** A command builds a kind, tries it and previews it, each in a sandbox. An idle worker waits this long for the next of them. */
+/** How long an idle worker is kept for reuse. A command builds a kind, tries it and previews it, each in a sandbox. */
 const SPARE_MS = 3_000;
 
 let spare: { readonly worker: Promise<Worker>; readonly timer: NodeJS.Timeout } | undefined;
-/** A worker that was started ahead of its job may have failed before anybody listened. */
+/** The errors of workers, kept because one that was started ahead of its job may fail before anybody listens. */
 const crashes: WeakMap<Worker, Error> = new WeakMap();
 let prepared: Promise<readonly [URL, Engine]> | undefined;
 
@@ -26,13 +26,13 @@ export class Thread {
   /** Whether the worker has answered its last job within the limits. */
   #isReusable = false;
 
-  /** Starts it ahead of its first job, which reports a failure to start. Until a job has run, only `stop` lets the process end. */
+  /** Starts the worker ahead of its first job, which reports a failure to start. Until a job has run, only `stop` lets the process end. */
   warmUp(): void {
     this.#worker ??= takeSpare() ?? start();
     this.#worker.catch(() => {});
   }
 
-  /** @param onLoaded Called once the worker has started and has loaded the revision. */
+  /** Runs a job, and calls `onLoaded` once the worker has started and has loaded the revision. */
   async run(job: SandboxJob, onLoaded?: () => void): Promise<JobResult> {
     this.#isReusable = false;
     this.#worker ??= takeSpare() ?? start();
@@ -101,7 +101,10 @@ async function compileEngine(): Promise<Engine> {
   return { module: await WebAssembly.compile(await readFile(file)), from: import.meta.url };
 }
 
-/** Where Slipway itself runs from its sources, the thread has no TypeScript loader, so its code is bundled first. */
+/**
+ * The URL of the worker's code. Where Slipway runs from its sources, that is bundled first, because the thread has no
+ * TypeScript loader.
+ */
 async function findEntry(): Promise<URL> {
   if (!import.meta.url.endsWith(".ts")) return new URL("worker.js", import.meta.url);
   const { build } = await import("rolldown");

@@ -2,10 +2,10 @@ import type { JobResult, SandboxJob } from "./job.ts";
 import { Thread } from "./thread.ts";
 
 const MAX_THREADS = 3;
-/** After this long, a job no longer keeps the others waiting. This decides only where jobs run, never their outcome. */
+/** How long a job may keep the others waiting. This decides only where jobs run, never their outcome. */
 const SLOW_AFTER_MS = 1000;
 /**
- * The start of a thread and the loading of a revision have their own time. Another thread would have to repeat them, so on a
+ * The separate time for starting a thread and loading a revision. Another thread would have to repeat them, so on a
  * busy machine each job would count as slow, and would end a thread that had nearly finished loading.
  */
 const SLOW_LOAD_AFTER_MS = 10_000;
@@ -17,9 +17,9 @@ type Runner = Pick<Thread, "run" | "stop">;
 
 interface Task {
   readonly job: SandboxJob;
-  /** Its revision, its namespace with that revision, and its instance with that revision. */
+  /** The keys under which a slow job is counted: its revision, and its namespace and its instance with that revision. */
   readonly keys: readonly [string, string, string];
-  /** `overdue`: it began as a quick job, and may have to give its thread to another. */
+  /** Where the job runs. An `overdue` one began as a quick job, and may have to give its thread to another. */
   lane: "quick" | "overdue" | "slow";
   settle(outcome: JobResult | Promise<JobResult>): void;
 }

@@ -8,7 +8,7 @@ import { createAnswerer, type SideEffects, toJson } from "./host-calls.ts";
 import type { JobMessage, JobResult, SandboxJob, WorkerMessage } from "./job.ts";
 import { type Engine, HEAP_MIB, Machine, type MachineSnapshot, type RunResult } from "./machine.ts";
 
-/** About a second of ordinary code. */
+/** The work that a render may do, in interrupt checks: about a second of ordinary code. */
 const RENDER_CHECKS = 2000;
 const LOAD_CHECKS = 5000;
 const MAX_CACHED_BYTES = 64 * 1024 * 1024;
@@ -17,7 +17,7 @@ const MAX_UNPACKED_BYTES = 16 * 1024 * 1024;
 /** The errors whose name adds nothing to their message. */
 const plainErrors: readonly string[] = ["Error", "InternalError", "SlipwayError", NOT_ALLOWED];
 
-/** Bundles that earlier releases stored refuse a lookup with a plain Error. Its text is part of them, and cannot change. */
+/** The text of the plain Error with which early bundles refuse a lookup. It is part of stored code, and cannot change. */
 const storedRefusal = /(?:^|: )lookup cannot read /;
 
 type FrameFinder = (stack: string) => Frame[];
@@ -30,7 +30,7 @@ type Loaded = { readonly size: number } & (
 Date.prototype.getTimezoneOffset = () => 0;
 
 const engine = workerData as Engine;
-/** The most recently used is last. */
+/** The loaded revisions, the most recently used last. */
 const revisions = new Map<string, Loaded>();
 let machine: Machine | undefined;
 /** The last code that has loaded without printing anything. Loading it under another name would give the same. */

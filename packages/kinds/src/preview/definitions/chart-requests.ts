@@ -6,9 +6,9 @@ import type { Renderer } from "../../render/renderer.ts";
 const maxRequests = 100;
 
 export class ChartRequests {
-  /** Takes the place of the given one. */
+  /** The renderer that the preview has to use, so that its requests are noted. */
   readonly renderer: Renderer;
-  /** One for each chart and set of names, because instances mostly differ only in the values themselves. */
+  /** One request for each chart and set of names, because instances mostly differ only in the values themselves. */
   readonly #requests = new Map<string, ChartRequest>();
 
   constructor(renderer: Renderer) {

@@ -80,7 +80,10 @@ interface Misfit {
   readonly isRemoved?: boolean;
 }
 
-/** A spec fits if it stays valid, and the code of the present schema would still get the same from it. */
+/**
+ * Returns a function that says why a stored spec does not fit. It fits if it stays valid, and the present code would
+ * get the same from it.
+ */
 function specCheck(
   crd: KubernetesObject,
   wanted: KubernetesObject,
@@ -129,7 +132,7 @@ function withoutFormats(schema: JsonObject): JsonObject {
   );
 }
 
-/** Says so if a CRD of the definition's name is somebody else's. */
+/** Returns the refusal for a CRD that has the definition's name and is somebody else's. */
 export function findTakenCrd(crd: KubernetesObject | undefined): string | undefined {
   if (crd === undefined || crd.metadata.labels?.[crdLabel] !== undefined) return undefined;
   return `the CRD ${crd.metadata.name} exists, and was not made from a kind module. Choose another plural or group.`;

@@ -24,17 +24,17 @@ import { withoutPodRight } from "../../operations/pod-right.ts";
 import { nameOf } from "../../release/stored/links.ts";
 
 export interface KindSync {
-  /** The input, with those kinds as `synth` writes them. */
+  /** The input, with the synced kinds as `synth` writes them. */
   readonly compiled: readonly Compiled[];
-  /** For each of their objects. */
+  /** The tool that applies each object of the synced kinds. */
   readonly syncers: ReadonlyMap<ObjectKey, Syncer>;
-  /** Their roles and bindings that the commit drops. */
+  /** The roles and bindings of the synced kinds that the commit drops. */
   readonly removals: readonly Removal[];
-  /** About the kinds that the same sync applies, and that the input lacks. */
+  /** Notes about the kinds that the same sync applies, and that the input lacks. */
   readonly absent: readonly Note[];
 }
 
-/** Resolves to `undefined` if there are no such kinds. It writes nothing. */
+/** Finds the kinds of an input that a GitOps tool applies, or resolves to `undefined` if there are none. It writes nothing. */
 export async function findSync(
   compiled: readonly Compiled[],
   client: KubeClient,
@@ -79,7 +79,7 @@ function kindOf(object: KubernetesObject): string | undefined {
   return isRight ? definitionOfRight(object) : undefined;
 }
 
-/** By the name of the definition. A new kind goes the way of the others, unless a failed sync has left its account. */
+/** The tool that applies each definition. A new kind goes the way of the others, unless a failed sync has left its account. */
 async function findSyncers(
   names: readonly string[],
   live: readonly KindDefinition[],
@@ -100,7 +100,10 @@ async function findSyncers(
   );
 }
 
-/** `synth` writes a kind's rights into one file with its account, so an input with the account has them all. */
+/**
+ * The roles and bindings of a kind that the commit drops. `synth` writes a kind's rights into one file with its
+ * account, so an input with the account has them all.
+ */
 async function findDroppedRights(
   present: KindDefinition,
   wanted: ReadonlyMap<ObjectKey, Syncer>,
@@ -120,8 +123,9 @@ async function findDroppedRights(
 }
 
 /**
- * One sync may apply several folders, and one commit may remove a kind with its instances, so this blocks nothing. It warns if the kind
- * may have instances, or was built with one of the input and so is known to have left this folder.
+ * A note about a kind that the same sync applies, and that the input lacks. One sync may apply several folders, and one
+ * commit may remove a kind with its instances, so this blocks nothing. It warns if the kind may have instances, or was
+ * built with one of the input and so is known to have left this folder.
  */
 async function noteAbsence(
   absent: KindDefinition,
@@ -141,7 +145,7 @@ async function noteAbsence(
   return [{ object: formatReference(refOf(absent)), text, ...(isWarning && { isWarning, topic: "Data" }) }];
 }
 
-/** Resolves to `undefined` without the right to list them. */
+/** Counts a kind's instances, or resolves to `undefined` without the right to list them. */
 async function countInstancesOf(
   definition: KindDefinition,
   client: KubeClient,

@@ -7,15 +7,15 @@ import { controllerManager, formatKey } from "../../definition/names.ts";
 export interface FormerUse {
   /** A version, or the path of a field: `v1alpha1`, `spec.replicaCount`. */
   readonly former: string;
-  /** What replaces it. */
+  /** The version or the path that replaces the former one. */
   readonly present: string;
   /** Whether the definition stops serving the version. */
   readonly isDropped: boolean;
-  /** `namespace/name`. For a version, the field managers follow in brackets. */
+  /** The instances that still use it, as `namespace/name`. For a version, the field managers follow in brackets. */
   readonly instances: readonly string[];
 }
 
-/** @param crd the one in the cluster */
+/** Lists the former versions and field names with the instances that use each. `crd` is the one in the cluster. */
 export function findFormerUses(
   spec: KindSpec,
   crd: KubernetesObject,

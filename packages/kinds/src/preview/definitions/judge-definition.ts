@@ -17,18 +17,18 @@ import { isPaused } from "../../release/stored/instance.ts";
 import { assignmentOf } from "../../release/stored/revisions.ts";
 import { inPages } from "../instances/preview-instances.ts";
 
-/** An instance needs an entry that the definition lacks. */
+/** An entry of `creates` or `reads` that an instance needs, and that the definition lacks. */
 export interface NeededRight {
   readonly right: Right;
   readonly by: "child" | "leftChild" | "code" | "pausedCode";
-  /** The child, or else the instance. */
+  /** Who needs the right: a child, or else the instance. */
   readonly subject: string;
-  /** The one that the instance runs. */
+  /** The revision that the instance runs. */
   readonly revision: string;
 }
 
 export interface Judgement {
-  /** These forbid publishing the definition. */
+  /** The needed rights that forbid publishing the definition. */
   readonly refused: readonly NeededRight[];
   readonly tolerated: readonly NeededRight[];
   /** The instances that could not be rendered, each with the cause. */
@@ -85,7 +85,7 @@ export async function judgeDefinition(
   return { refused: needs.filter(isRefused), tolerated: needs.filter((each) => !isRefused(each)), unchecked };
 }
 
-/** Without its resource in `creates`, the kind can neither see nor delete a child. */
+/** The missing rights that an instance's children need. Without its resource in `creates`, the kind can neither see nor delete a child. */
 export function needsOfChildren(
   instance: KubernetesObject,
   { definition: { spec }, kinds }: Pick<KindState, "definition" | "kinds">,
@@ -118,7 +118,7 @@ async function needsOfCode(
   }));
 }
 
-/** For each entry, the first of these that applies is said. */
+/** The words for who needs an entry. The first that applies is said. */
 const facts: Readonly<Record<NeededRight["by"], string>> = {
   child: "such children exist",
   code: "the code of these instances needs it",
@@ -129,11 +129,11 @@ const facts: Readonly<Record<NeededRight["by"], string>> = {
 interface DescribedNeed {
   readonly entry: string;
   readonly setting: Right["setting"];
-  /** Who needs it, as a clause. */
+  /** Who needs the entry, as a clause. */
   readonly fact: string;
 }
 
-/** One for each entry. The order of the needs makes no difference. */
+/** Describes each needed entry once. The order of the needs makes no difference. */
 export function describeNeeds(needs: readonly NeededRight[]): readonly DescribedNeed[] {
   const byEntry = groupBy(needs, ({ right }) => `${right.setting} ${formatRight(right)}`);
   return [...byEntry]

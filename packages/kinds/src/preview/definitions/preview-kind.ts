@@ -58,18 +58,18 @@ export interface KindPreview {
   readonly formerUses?: readonly FormerUse[] | undefined;
   /** What the kind passes to charts whose new versions ignore it. @default nothing */
   readonly ignoredValues?: readonly IgnoredValues[] | undefined;
-  /** Whether it fails for an instance that has an unfinished rollout's revision, from which an undo leads back. @default false */
+  /** Whether the revision fails for an instance that has an unfinished rollout's revision, from which an undo leads back. @default false */
   readonly failsAfterUnfinished?: boolean | undefined;
-  /** Whether it removes a field that outer kinds have to unset first. @default false */
+  /** Whether the definition removes a field that outer kinds have to unset first. @default false */
   readonly followsOuter?: boolean | undefined;
 }
 
 interface PreviewOptions extends RequestOptions {
   /** The definitions that are published along with this one. @default none */
   readonly released?: readonly KindDefinition[] | undefined;
-  /** All objects that are applied along with it. @default none */
+  /** All objects that are applied along with the definition. @default none */
   readonly input?: readonly KubernetesObject[] | undefined;
-  /** The previews of the kinds among them that may nest this one. @default none */
+  /** The previews of the `released` kinds that may nest this one. @default none */
   readonly outer?: readonly KindPreview[] | undefined;
   /** Lists the cluster's definitions, which are large, so that the previews of one plan can share the list. @default the client */
   readonly lister?: Pick<KubeClient, "list"> | undefined;
@@ -264,7 +264,7 @@ async function checkDefinition(
   return { preview, revision, lagging, definitions, present, crd, kinds };
 }
 
-/** The cluster serves a new CRD only after a moment. Unless the controller has counted instances, it has none until then. */
+/** Lists a kind's instances. A new CRD is served only after a moment, and has none until then, unless the controller has counted some. */
 async function listInstances(
   crd: KubernetesObject,
   present: KubernetesObject | undefined,
@@ -279,7 +279,7 @@ async function listInstances(
   }
 }
 
-/** Whether a deleted definition works on. The controller of an earlier release ignores its code, and holds no account. */
+/** Whether a deleted definition works on. An early controller ignores its code, and puts no finalizer on its account. */
 async function takesNewCode(deleted: KubernetesObject, client: KubeClient, signal: AbortSignal): Promise<boolean> {
   if (!statusOf(deleted).instances) return false;
   const { name = "" } = deleted.metadata;

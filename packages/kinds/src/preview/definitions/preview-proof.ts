@@ -82,14 +82,20 @@ function findRemoved({ tree, target }: Behind): readonly Line[] {
     .map((line) => ({ ...line, text: `Warning: ${line.text}` }));
 }
 
-/** A preview renders a parent with the present statuses of its children. */
+/**
+ * Names the nested instances whose statuses change. A preview cannot show the effect, because it renders a parent with
+ * the present ones.
+ */
 function findNewStatuses({ target }: Behind): readonly Line[] {
   return target.lagging
     .filter(({ kind, instance, ancestors }) => ancestors.length > 0 && kind.effects?.get(instance.key)?.changesStatus)
     .map((member) => about(member, "its status changes, and this plan does not show what its parent makes of that"));
 }
 
-/** A `post-upgrade` hook runs only if its own instance is upgraded, and so is no test of a change beside it. */
+/**
+ * Names the `post-upgrade` hooks of a tree that will not run. Each runs only if its own instance is upgraded, and so
+ * tests no change beside it.
+ */
 function findSkippedHooks({ tree, target }: Behind, findPreview: FindPreview): readonly Line[] {
   const running = target.lagging
     .flatMap((each) => findPreview(each)?.hooks ?? [])

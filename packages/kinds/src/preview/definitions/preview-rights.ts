@@ -25,7 +25,7 @@ interface Access {
 }
 
 interface Publishing extends KindState {
-  /** Of the new definition's code. */
+  /** The revision of the new definition's code. */
   readonly revision: string;
   readonly present: KindDefinition;
   readonly instances: readonly KubernetesObject[];
@@ -73,7 +73,7 @@ export async function previewRights(
   };
 }
 
-/** No render shows whether code needs one of its `rules`, so each loss gets a warning. The plan reports a role that cannot be read. */
+/** Warns of each right that `rules` loses, because no render shows whether code needs it. The plan reports a role that cannot be read. */
 export async function warnOfDroppedRules(
   definition: KindDefinition,
   input: readonly KubernetesObject[],
@@ -91,7 +91,7 @@ export async function warnOfDroppedRules(
   );
 }
 
-/** Without the right to list the stored revisions, only the present definition's code is known. */
+/** A kind's revisions with their rights, by name. A user who may not list the stored ones gets only the present definition's. */
 async function readRevisions(present: KindDefinition, access: Access): Promise<ReadonlyMap<string, Revision>> {
   const stored = await readStoredRevisions(nameOf(present), access).catch(ifForbidden(() => []));
   const all = [await revisionOf(present, present, stored), ...stored.flatMap((each) => readRevision(each) ?? [])];

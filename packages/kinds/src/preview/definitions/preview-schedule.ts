@@ -38,7 +38,7 @@ export interface PreviewedDefinition {
 export interface ReleasePreview {
   /** The published definitions, in the order in which they reach a tree. */
   readonly ordered: readonly KindDefinition[];
-  /** A definition has none if its instances simply move in waves. */
+  /** The schedule of each definition, unless its instances simply move in waves. */
   readonly schedules: ReadonlyMap<KindDefinition, Schedule>;
   /** What will verify the release, and what it leaves untried. */
   readonly proof?: readonly string[] | undefined;

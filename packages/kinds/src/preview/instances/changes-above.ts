@@ -1,17 +1,17 @@
-/** A nested instance is previewed in today's cluster, which lacks what the instances above it are about to write. */
+/** What the instances above a nested one are about to write. Its preview runs in today's cluster, which lacks that. */
 import { formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { type Asker, type Cause, isByCode } from "../../instances/cause/pass-cause.ts";
 import type { PassPlan } from "../../instances/plan/plan-pass.ts";
 
-/** The objects that decide what a server admits. */
+/** The kinds of the objects that decide what a server admits. */
 const rules =
   /^(?:ResourceQuota|LimitRange|Namespace|ServiceAccount|\w+Class|CustomResourceDefinition|(?:Cluster)?Role(?:Binding)?)$|Admission|Webhook/;
 
 interface Inherited {
   readonly asker: Asker;
-  /** An inner child may have a value that an outer render has handled. */
+  /** The secret values of the outer renders, which an inner child may have too. */
   readonly secrets: SecretValues;
   /** Whether `secrets` has all that the live children above may hold. */
   readonly knowsSecrets: boolean;
@@ -43,7 +43,7 @@ export class ChangesAbove implements Inherited {
     this.#dropped = new Set([...(outer ? outer.#dropped : []), ...gone.map(formatObjectKey)]);
   }
 
-  /** A nested instance takes any change by its parent for new code, and cannot see that it is on a way back. */
+  /** The undo or rollback above that asks for a nested instance's change. By itself, that instance would take it for new code. */
   askerBelow(cause: Cause): Asker | undefined {
     return isByCode(cause) && (this.asker === "undo" || this.asker === "rollback") ? this.asker : undefined;
   }
@@ -74,7 +74,7 @@ export class ChangesAbove implements Inherited {
     return isDropped;
   }
 
-  /** @param plan one that would stall the nested instance */
+  /** Notes whether the changes above may solve the problems of a plan that would stall the nested instance. */
   noteProblems({ refusal, problems }: PassPlan): void {
     const changesRules = this.#touched.some(({ kind }) => rules.test(kind));
     this.mayPass ||=

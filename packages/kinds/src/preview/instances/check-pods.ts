@@ -1,4 +1,4 @@
-/** Kubernetes accepts a workload whose pods it refuses, and may stop the old pods first. A dry run finds that in time. */
+/** Dry-runs the pods of changed workloads. Kubernetes accepts a workload whose pods it refuses, and may stop the old pods first. */
 import type { Change } from "@slipway/deploy";
 import { explain } from "@slipway/deploy/engine";
 import { formatReference, type KubernetesObject } from "@slipway/objects";
@@ -9,7 +9,7 @@ import type { HookPreview } from "../../instances/hooks/plan-hooks.ts";
 import { changesTemplate, isNewRefusal, preparePodDryRun } from "../../instances/plan/dry-run-pod.ts";
 import type { PassPlan } from "../../instances/plan/plan-pass.ts";
 
-/** Neither member is present if the pod is admitted. */
+/** The result of a pod's dry run. Neither field is present if the pod is admitted. */
 interface Answer {
   readonly refusal?: string | undefined;
   /** Why there is no verdict. */
@@ -17,6 +17,7 @@ interface Answer {
 }
 
 /**
+ * Dry-runs a pod for each template that a plan changes.
  * @param due the hooks that would run
  * @throws if the server or a webhook is down
  */

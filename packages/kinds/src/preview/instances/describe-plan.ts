@@ -19,8 +19,8 @@ import { keyOfEntry } from "../../render/secret-keys.ts";
 
 export interface ChildChange {
   /**
-   * `keep`: the code no longer makes it, but it is never pruned, like a volume claim. `generate`: the instance, which `ref`
-   * then names, gets new values from `secret()`.
+   * What happens to the child. `keep`: the code no longer makes it, but it is never pruned, like a volume claim.
+   * `generate`: the instance, which `ref` then names, gets new values from `secret()`.
    */
   readonly action: "create" | "change" | "recreate" | "delete" | "keep" | "generate";
   readonly ref: ObjectRef;
@@ -34,14 +34,18 @@ export interface ChildChange {
 /** One line of a plan's summary. */
 export interface PlannedConsequence {
   readonly topic: Topic;
-  /** For example `ClaimUnmounted`. Later releases add others. */
+  /** A code such as `ClaimUnmounted`. Later versions may add others. */
   readonly reason: string;
   readonly text: string;
-  /** @default false */
+  /** Whether the change is refused because of this consequence. @default false */
   readonly isRefused?: boolean | undefined;
 }
 
-/** @param knowsSecrets whether the context's `secrets` has all that the live children may hold. If not, no live value is shown. */
+/**
+ * What a plan does to each child that it changes, deletes or leaves behind.
+ * @param knowsSecrets whether the context's `secrets` has all that the live children may hold. If not, no live value is
+ *   shown.
+ */
 export function describeChildren(plan: PassPlan, context: PassContext, knowsSecrets: boolean): readonly ChildChange[] {
   const has = (reason: Cost["reason"], ref: ObjectRef): boolean =>
     plan.costs.some((each) => each.reason === reason && each.ref === ref);
@@ -106,7 +110,7 @@ export function maskNames(
   });
 }
 
-/** A renamed key gets a new password, which the masked change of a Secret would not show. */
+/** The keys of `secret()` that get new values. A renamed key gets a new password, which the masked change of a Secret would not show. */
 function newValues({ parent, rendered }: PassContext): readonly ChildChange[] {
   const differences = Object.keys(rendered.generated)
     .map(keyOfEntry)

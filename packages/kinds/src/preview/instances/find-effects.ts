@@ -19,7 +19,10 @@ interface Field {
   readonly isIdle?: boolean;
 }
 
-/** @param nested the effects on the nested instances whose specs the plan writes */
+/**
+ * What the scheduler needs to know about a revision's changes to one instance.
+ * @param nested the effects on the nested instances whose specs the plan writes
+ */
 export function findEffects(
   plan: PassPlan,
   hooks: readonly HookPreview[],

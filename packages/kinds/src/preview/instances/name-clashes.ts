@@ -1,4 +1,4 @@
-/** The dry run of one instance cannot see that another will want the same name. */
+/** Finds the names that several instances will want, which the dry run of one cannot see. */
 
 import { formatObjectKey, formatReference } from "@slipway/objects";
 import { groupBy } from "@slipway/objects/facts";

@@ -16,7 +16,7 @@ interface PreviewOptions {
   readonly reader: () => Reader;
   /** The code that an instance runs today, if it is known. */
   readonly presentRevision: (instance: KubernetesObject) => Revision | undefined;
-  /** Needed wherever the differences are shown. */
+  /** Finds the running code's secrets, which must be masked wherever differences are shown. */
   readonly addRunningSecrets?: AddRunningSecrets | undefined;
   readonly findNested: FindNested;
   /** How long faults are retried, in milliseconds. */
@@ -33,8 +33,8 @@ interface PreviewOptions {
 }
 
 /**
- * Previews instances, and retries those that meet a fault. An outage that lasts says nothing about the revision. Each is
- * read when its turn comes, and left out if it is being deleted by then.
+ * Previews instances, and retries those that meet a fault. An outage that lasts says nothing about the revision. Each
+ * is read just before its preview, and left out if it is being deleted by then.
  */
 export async function previewInstances(
   keys: readonly string[],
@@ -44,7 +44,7 @@ export async function previewInstances(
 ): Promise<readonly InstancePreview[]> {
   const { patienceMs, isObsolete = () => false, concurrency = 8, keepsDifferences = true } = options;
   const attempts = new Map<string, PreviewAttempt>();
-  /** Those whose children were still the ones of an earlier spec. What the edit drops would be blamed on the revision. */
+  /** The instances whose children were still the ones of an earlier spec. What the edit drops would be blamed on the revision. */
   const edited = new Set<string>();
   let done = 0;
   let [open, sinceMs]: [readonly string[], number | undefined] = [keys, undefined];
@@ -74,10 +74,13 @@ export async function previewInstances(
   return withNameClashes(withValueClashes(keys.flatMap((key) => attempts.get(key) ?? []).map(withoutFault)));
 }
 
-/** The ids of so many instances fit into one label selector. */
+/** How many instances a page has. Their ids have to fit into one label selector. */
 const pageSize = 150;
 
-/** Where the children are not watched, this lists those of one page of instances at a time, so that memory stays flat. */
+/**
+ * Runs `work` for each instance. Where the children are not watched, this lists those of one page of instances at a
+ * time, so that memory stays flat.
+ */
 export async function inPages(
   keys: readonly string[],
   concurrency: number,
@@ -102,7 +105,7 @@ export async function inPages(
   }
 }
 
-/** A status may lag behind, or be missing, so the present code shows whether a failure is new. */
+/** Previews one instance. Its status may lag behind or be missing, so a preview with the present code shows whether a failure is new. */
 async function attempt(
   instance: KubernetesObject,
   revision: Revision,

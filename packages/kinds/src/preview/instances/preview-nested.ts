@@ -28,7 +28,7 @@ interface NestedEffects {
   readonly unrun: string[];
   readonly requests: RequestChange[];
   readonly onEach: Effects[];
-  /** That of the first nested instance which is sure to stall. */
+  /** The failure of the first nested instance which is sure to stall. */
   failure?: PreviewFailure | undefined;
 }
 
@@ -43,7 +43,7 @@ interface NestedOptions {
   ) => Promise<PreviewAttempt>;
 }
 
-/** Kinds cannot nest in a circle, but the definitions that a plan mixes may. */
+/** How deep previews nest. Kinds cannot nest in a circle, but the definitions that a plan mixes may. */
 const maxDepth = 20;
 
 export async function previewNested(
@@ -89,7 +89,7 @@ export function mayChangeRender(change: Change): boolean {
 
 type Found = PreviewAttempt & { readonly isCertain: boolean };
 
-/** Resolves to a text if the instance cannot be previewed, and to `undefined` if the child is no instance. */
+/** Previews one nested instance. Resolves to a text if that cannot be done, and to `undefined` if the child is no instance. */
 async function previewOne(
   change: Change,
   live: KubernetesObject | undefined,
@@ -119,7 +119,7 @@ async function previewOne(
   return { ...found, isCertain };
 }
 
-/** Where the kind's children are not watched, this lists those of one instance. */
+/** Lists one instance's children into the cache until the result is disposed, unless the kind's children are watched. */
 export async function loadChildren(instance: KubernetesObject, kind: RunningKind): Promise<Disposable | undefined> {
   const parent = parentOf(instance, kind.name);
   return kind.options.watches === undefined
@@ -173,7 +173,7 @@ function add(effects: NestedEffects, name: string, found: Found): void {
   else effects.warnings.push(`${name} may stall with ${reason}: ${message}`);
 }
 
-/** Without a preview, a plan can only name the children that an edit may cost. */
+/** Says that an instance could not be previewed, and names its children with data, which the edit may cost. */
 export async function describeUnpreviewed(
   name: string,
   live: KubernetesObject | undefined,

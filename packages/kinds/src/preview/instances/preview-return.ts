@@ -16,6 +16,7 @@ export interface ReturnPreview extends PreviewAttempt {
 }
 
 /**
+ * Previews the return of a tree's members to their earlier revisions.
  * @param returning the members that run withdrawn revisions, each after its ancestors
  * @param findNested gives each instance the revision that it has after the undo
  */

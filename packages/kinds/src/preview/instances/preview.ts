@@ -14,11 +14,11 @@ import type { AddRunningSecrets } from "./running-secrets.ts";
 
 /** What a revision or an edit would do to one instance, and to those that it nests. Secret values are masked. */
 export interface InstancePreview {
-  /** `namespace/name` */
+  /** The instance, as `namespace/name`. */
   readonly instance: string;
-  /** Why it would stall. `isNew` unless it is stalled for that reason already. */
+  /** Why the instance would stall. `isNew` unless it is stalled for that reason already. */
   readonly failure?: { readonly reason: string; readonly message: string; readonly isNew: boolean } | undefined;
-  /** Present if a right to read was missing, so that nothing else is known. */
+  /** The instance's uid, if a right to read was missing, so that it was not rendered and nothing else is known. */
   readonly unrendered?: { readonly uid: string } | undefined;
   /** What `need` lacks, or a kind that the cluster does not serve. The changes are then only those that can be made without it. */
   readonly waits?: string | undefined;
@@ -28,38 +28,38 @@ export interface InstancePreview {
   readonly consequences?: readonly PlannedConsequence[] | undefined;
   /** The texts of the consequences for data. @default none */
   readonly data?: readonly string[] | undefined;
-  /** The workloads that it would gain, as `previewsForReader` names them. @default none */
+  /** The workloads that the instance would gain, as `previewsForReader` names them. @default none */
   readonly newWorkloads?: readonly string[] | undefined;
-  /** How much more CPU, memory and storage it would request. @default the same as today */
+  /** How much more CPU, memory and storage the instance would request. @default the same as today */
   readonly requests?: readonly RequestChange[] | undefined;
   /** Each name of an object that has a secret in it, and what `previewsForReader` shows in its place. @default none */
   readonly maskedNames?: readonly (readonly [string, string])[] | undefined;
   /** The hooks that would run, in their order. @default none */
   readonly hooks?: readonly HookPreview[] | undefined;
-  /** A sentence for each action that it would gain or lose. @default none */
+  /** A sentence for each action that the instance would gain or lose. @default none */
   readonly actions?: readonly string[] | undefined;
   /** A sentence for each hook and action that would change without running. @default none */
   readonly unrun?: readonly string[] | undefined;
   /** What the scheduler needs to know about a revision. It is absent for an edit, and if the preview has failed. */
   readonly effects?: Effects | undefined;
-  /** Empty if its children stay as they are. */
+  /** The changes to the instance's children. It is empty if they stay as they are. */
   readonly changes: readonly ChildChange[];
 }
 
 /** A preview, and whether its failure may pass by itself. */
 export interface PreviewAttempt extends InstancePreview {
-  /** The objects that its hooks would create and keep. @default none */
+  /** The objects that the instance's hooks would create and keep. @default none */
   readonly newHooks?: readonly ObjectRef[] | undefined;
-  /** @default none */
+  /** The unique values that the instance would ask for. @default none */
   readonly values?: readonly UniqueValue[] | undefined;
   readonly fault?: Fault | undefined;
 }
 
 interface UniqueValue {
   readonly value: string;
-  /** Masked. */
+  /** The value in words, with secrets masked. */
   readonly description: string;
-  /** Whether the instance is ready without it today. */
+  /** Whether the instance is ready without the value today. */
   readonly isNew: boolean;
   readonly isDuplicate: boolean;
 }
@@ -68,19 +68,19 @@ export interface PreviewFailure extends Pick<InstancePreview, "consequences"> {
   readonly reason: string;
   readonly message: string;
   readonly fault?: Fault | undefined;
-  /** @default unless the instance is stalled for that reason already */
+  /** Whether the change brings the failure. @default true, unless the instance is stalled for that reason already */
   readonly isNew?: boolean | undefined;
 }
 
 export interface InstancePreviewOptions {
   readonly reader: Reader;
-  /** Needed wherever the differences are shown. */
+  /** Finds the running code's secrets, which must be masked wherever differences are shown. */
   readonly addRunningSecrets?: AddRunningSecrets | undefined;
-  /** @default nested instances are not previewed */
+  /** Opens the kind of a nested instance. @default nested instances are not previewed */
   readonly findNested?: FindNested | undefined;
   /** The instance as the cluster has it, if the previewed one is edited. @default it is not edited */
   readonly stored?: KubernetesObject | undefined;
-  /** @default it is the outermost instance of the preview */
+  /** What the instances above this one are about to change. @default it is the outermost instance of the preview */
   readonly above?: ChangesAbove | undefined;
   /** Hears what the outermost render looks up. */
   readonly onRead?: RenderRequest["onRead"];
@@ -94,5 +94,5 @@ export interface OpenedKind {
   readonly addRunningSecrets?: AddRunningSecrets | undefined;
 }
 
-/** Resolves to `undefined` for an object that is no instance of a kind, and rejects if its kind cannot be read. */
+/** Opens the kind of a nested instance. Resolves to `undefined` for any other object, and rejects if the kind cannot be read. */
 export type FindNested = (ref: ObjectRef) => Promise<OpenedKind | undefined>;

@@ -1,4 +1,4 @@
-/** A preview shows live values, which the running code may have copied from Secrets that the new code no longer reads. */
+/** Finds the secrets to mask in live values, which the running code may have copied from Secrets that the new code no longer reads. */
 import { controllerRevisions } from "@slipway/controller/kinds";
 import { type KubernetesObject, numberAt, textAt } from "@slipway/objects";
 import { type KindDefinition, kindsNamespace } from "../../definition/kind-definition.ts";
@@ -15,6 +15,7 @@ import { RenderFailure } from "../../render/render-failure.ts";
 export type AddRunningSecrets = (request: RenderRequest) => Promise<boolean>;
 
 /**
+ * Returns the function that finds an instance's secrets by rendering it with the code that it runs.
  * @param published the definition that the cluster has
  * @param latest the revision of its code
  */
@@ -48,7 +49,10 @@ export function runningSecrets(published: KindDefinition, latest: Revision, kind
   };
 }
 
-/** An instance that is not ready may still have children from before the rollout. */
+/**
+ * The revisions that may have made an instance's children. An instance that is not ready may still have children from
+ * before the rollout.
+ */
 function revisionsOfChildren(instance: KubernetesObject, published: KindDefinition): ReadonlySet<string> {
   const { revision, isReady } = rolloutInstanceOf(instance);
   const earlier = isReady ? [] : [textAt(instance, "status", "reconciled", "revision"), lastCompleted(published) ?? ""];

@@ -1,4 +1,4 @@
-/** The preview of one instance cannot see that another has, or will want, the same unique value. */
+/** Finds the unique values that several instances have or will want, which the preview of one cannot see. */
 import { groupBy } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import type { PreviewAttempt } from "./preview.ts";

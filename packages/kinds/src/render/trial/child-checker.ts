@@ -5,6 +5,6 @@ import type { StructuralSchema } from "@slipway/objects/schema";
 /** Validates children as a server would. The caller brings it, because this package does not have the server's rules. */
 export interface ChildChecker {
   check(children: readonly JsonObject[]): readonly Omit<ObjectProblem, "object">[];
-  /** `undefined` for a custom kind whose definition is not at hand. */
+  /** The schema of a child, or `undefined` for a custom kind whose definition is not at hand. */
   schemaOf(child: JsonObject): StructuralSchema | undefined;
 }

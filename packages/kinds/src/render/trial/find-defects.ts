@@ -21,12 +21,12 @@ import type { ChildChecker } from "./child-checker.ts";
 import type { TrialResult } from "./trial-result.ts";
 
 export interface Defect {
-  /** The same in each render that has this defect. */
+  /** An id that is the same in each render with this defect. */
   readonly id: string;
   readonly message: string;
-  /** Present if the spec may be at fault. The defect then counts only if each render that passes this test has it too. */
+  /** Which other renders must have the defect too for it to count. It is present if the made-up spec may be at fault. */
   readonly isExpectedIn?: ((other: TrialResult) => boolean) | undefined;
-  /** What has to be the same in those renders. */
+  /** What has to be the same in all renders that `isExpectedIn` selects. */
   readonly evidence?: string | undefined;
 }
 
@@ -91,11 +91,11 @@ interface Subject {
   readonly child: KubernetesObject;
   readonly schema: StructuralSchema | undefined;
   readonly order: TrialResult;
-  /** Those of the order's spec. */
+  /** The values in the made-up spec. */
   readonly places: readonly SpecValue[];
 }
 
-/** Returns `undefined` if the problem comes from a made-up value or from the empty cluster. */
+/** Makes a defect of a child's problem, unless that comes from a made-up value or from the empty cluster. */
 function judge(
   { code, severity, field, fact }: ReturnType<ChildChecker["check"]>[number],
   { compiled, child, schema, order, places }: Subject,
@@ -128,7 +128,7 @@ function judge(
   return { ...certain, isExpectedIn, evidence: JSON.stringify([fact, isScalar && value]) };
 }
 
-/** `spec.ports[0].name`, `limits[cpu]`, `limits["cpu"]`. */
+/** Splits a path such as `spec.ports[0].name`, `limits[cpu]` or `limits["cpu"]`. */
 function stepsOf(field: string): Steps {
   return Array.from(field.matchAll(/\[(\d+)\]|\["?([^\]"]*)"?\]|[^.[]+/g), ([name, index, key]) =>
     index === undefined ? (key ?? name) : Number(index),

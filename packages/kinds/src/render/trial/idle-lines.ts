@@ -15,7 +15,7 @@ import type { TrialResult } from "./trial-result.ts";
 
 interface Trials {
   readonly kind: KindSpec;
-  /** Those that have a result. */
+  /** The trials whose renders have succeeded. */
   readonly orders: readonly TrialResult[];
   /** The text of the module's own files, if it is known. */
   readonly source: string | undefined;
@@ -132,8 +132,9 @@ function* idlePaths(trials: Trials): Generator<string> {
 }
 
 /**
- * A name that no trial has shown may be one that only other specs have. So it counts only if all instances are alike, or if one of its
- * words is nowhere else in the module, and either looks mistyped or has no other place to come from.
+ * Says that a pattern matches no name, if that is sure enough. A name that no trial has shown may be one that only
+ * other specs have. So it counts only if all instances are alike, or if one of its words is nowhere else in the module,
+ * and either looks mistyped or has no other place to come from.
  */
 function whyNoName(
   noun: string,

@@ -4,9 +4,9 @@ import type { Selection } from "../../guest/protocol.ts";
 /** What the render of one made-up spec has shown. */
 export interface TrialResult {
   readonly spec: JsonObject;
-  /** With hooks, actions and verifications. Empty if the render has failed. */
+  /** The rendered objects, with hooks, actions and verifications. It is empty if the render has failed. */
   readonly children: readonly KubernetesObject[];
-  /** The same objects, with their origins. */
+  /** The `children`, with their origins. */
   readonly compiled: readonly Compiled[];
   /** Why the render has no result. */
   readonly failure?: string | undefined;
@@ -15,9 +15,9 @@ export interface TrialResult {
   readonly selections: readonly Selection[];
   /** Whether the render has looked into the cluster, which is empty here. */
   readonly hasRead: boolean;
-  /** Whether it has asked for a live child, or for the instance's labels or annotations. */
+  /** Whether the render has asked for a live child, or for the instance's labels or annotations. */
   readonly hasObserved: boolean;
-  /** Whether `need` has ended it early. */
+  /** Whether `need` has ended the render early. */
   readonly isPartial: boolean;
   readonly hasSecrets: boolean;
 }
