@@ -2,7 +2,7 @@
 import { formatTime, jsonEquals } from "@slipway/objects";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../packages/kinds/src/definition/outcome.ts";
 import { conditionsFor } from "../../../packages/kinds/src/instances/conditions.ts";
-import { waitedBy } from "../../../packages/kinds/src/instances/timing.ts";
+import { waitedMsOf } from "../../../packages/kinds/src/instances/timing.ts";
 import type { Fleet, Member } from "./fleet.ts";
 import { tendJob } from "./jobs.ts";
 import { deadlineSeconds, fails, group, type KindName, nested, podsOf, secretOf } from "./kinds.ts";
@@ -41,7 +41,7 @@ export function passOver(member: Member, pass: Pass): number | undefined {
     member.pods = { template, readyAtMs: isFailing ? Infinity : nowMs + pass.podsMs };
 
   const startsInMs = member.pods.readyAtMs - nowMs;
-  const leftMs = deadlineMs - (isNew ? 0 : waitedBy(object, nowMs, deadlineMs));
+  const leftMs = deadlineMs - (isNew ? 0 : waitedMsOf(object, nowMs, deadlineMs));
   const outcome = outcomeOf(member, startsInMs <= 0, leftMs <= 0);
   const children = [
     { apiVersion: "apps/v1", kind: "Deployment", fingerprint: `${template} ${secretOf(code)}` },

@@ -27,7 +27,7 @@ import { reconcileInstance } from "./pass.ts";
 import { type DeclinedUndo, declineUndo, dueReturnOf } from "./plan/decline-undo.ts";
 import { type InstanceReport, reportInstance } from "./report-instance.ts";
 import { formatFindings } from "./status/store-findings.ts";
-import { delayAfterFailure, delayWhileWaiting, waitedBy } from "./timing.ts";
+import { delayAfterFailure, delayWhileWaiting, waitedMsOf } from "./timing.ts";
 import { findTransition, type Transition } from "./transition.ts";
 import { nextMarkingRevision } from "./unique/upcoming-values.ts";
 
@@ -341,7 +341,7 @@ export class InstanceController implements AsyncDisposable {
       isNew,
       startMs,
       watchFailure: kind.failure,
-      waitedMs: isNew ? 0 : waitedBy(instance, startMs, kind.deadlineMs),
+      waitedMs: isNew ? 0 : waitedMsOf(instance, startMs, kind.deadlineMs),
       packed: kind.children.packedOf(parent),
       inputs: {
         generation,

@@ -23,7 +23,7 @@ import { renewOwners } from "./ownership/renew-owners.ts";
 import { settleSecondOwner } from "./ownership/second-owner.ts";
 import { refuseName } from "./plan/refuse-name.ts";
 import { leavesNamespaceOpen, objectsIfNamespaces } from "./prune/left-behind.ts";
-import { matchingStatus } from "./render/applied-reads.ts";
+import { readsIfStillApplied } from "./render/applied-reads.ts";
 import { listsAllChildren } from "./render/extent.ts";
 import { knownStateOf, type Rendered, renderInstance } from "./render/render-instance.ts";
 import type { RenderRequest } from "./render/render-request.ts";
@@ -38,7 +38,7 @@ import { findNewRevisions } from "./status/new-revisions.ts";
 import { rankFindings, showsOwnStatus } from "./status/rank-findings.ts";
 import { foreignAmong } from "./status/refusals.ts";
 import { lastingFindingsOf, maskFinding, remediesOfNested } from "./status/store-findings.ts";
-import { findingOf, onlyInforms } from "./status/wording.ts";
+import { findingOfOutcome, onlyInforms } from "./status/wording.ts";
 import { runSteps, type StepResults } from "./steps.ts";
 import { unwatchedFinding } from "./timing.ts";
 import { findUpcomingValues } from "./unique/upcoming-values.ts";
@@ -131,7 +131,7 @@ async function renderAndApply(
     revision,
     cached,
     secrets,
-    applied: matchingStatus(memory.applied, instance),
+    applied: readsIfStillApplied(memory.applied, instance),
     isLive: true,
     onRead: (ref, selector) => kind.lookups.add(formatKey(instance.metadata), ref, selector),
   };
@@ -152,7 +152,7 @@ async function renderAndApply(
     // A render gives no result without failing only if it looks up a resource that is not served.
     if ("state" in rendered && rendered.state !== "stalled")
       return { findings: [{ reason: "KindNotServed", message: rendered.message }], secrets };
-    if ("state" in rendered) return { findings: [findingOf(rendered)], secrets };
+    if ("state" in rendered) return { findings: [findingOfOutcome(rendered)], secrets };
     if (await inheritRecord(instance, rendered.children, kind)) return undefined; // its write causes another pass
     const reclaimed = reclaims ? await reclaimChildren(parent, rendered.children, kind) : [];
     if (reclaimed.length > 0) return await beginAgain(reclaimed);

@@ -23,7 +23,7 @@ import { saveBackupRecord } from "./restore/backup-record.ts";
 import { type ActionReport, withActions } from "./status/action-status.ts";
 import type { Ranking } from "./status/rank-findings.ts";
 import { formatFindings } from "./status/store-findings.ts";
-import { findingOf, onlyInforms } from "./status/wording.ts";
+import { findingOfOutcome, onlyInforms } from "./status/wording.ts";
 
 /** What one pass over an instance has found. */
 export interface InstanceReport extends Ranking {
@@ -112,7 +112,7 @@ function reportOfRefusal(report: InstanceReport, error: unknown): InstanceReport
   // Only the server evaluates the CEL rules of a status.
   if (!hasReason(error, "Invalid") || report.own === undefined || report.lacksRoom) return undefined;
   const outcome = stalled("RenderFailed", `render returned an invalid status: ${(error as Error).message}`); // checked
-  const findings = [findingOf(outcome), ...(report.findings ?? []).filter(onlyInforms)];
+  const findings = [findingOfOutcome(outcome), ...(report.findings ?? []).filter(onlyInforms)];
   return { ...report, outcome, own: undefined, findings };
 }
 

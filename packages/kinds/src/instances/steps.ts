@@ -9,7 +9,7 @@ import {
   awaitChildren,
   findOtherPodTrouble,
   findStandIns,
-  findUnready,
+  findUnreadyChild,
   type JudgedChildren,
 } from "./apply/await-children.ts";
 import { growVolumes } from "./apply/grow-volumes.ts";
@@ -28,7 +28,7 @@ import { slotForActions, slotForHooks } from "./job-slot.ts";
 import { findKeptReplicas } from "./plan/keep-replicas.ts";
 import { planPass } from "./plan/plan-pass.ts";
 import { findPrunedFields } from "./plan/pruned-fields.ts";
-import { findLeftBehind, findUnreachable } from "./prune/left-behind.ts";
+import { findLeftBehind, findUnreachableChildren } from "./prune/left-behind.ts";
 import { findLeftClaims } from "./prune/left-claims.ts";
 import { pruneChildren } from "./prune/prune-children.ts";
 import { listsAllChildren } from "./render/extent.ts";
@@ -79,7 +79,7 @@ export async function runSteps(context: PassContext): Promise<StepResults> {
   const ran = ranFirst ?? (await advanceHooks());
   const actions = await runActions(judged, slotForActions(hooks, judged), hooks?.runner.state === "busy");
   const findings = [
-    [skipped, workloads.findings, findUnready(judged), wanted.findings, values, volumes, ran, actions.findings],
+    [skipped, workloads.findings, findUnreadyChild(judged), wanted.findings, values, volumes, ran, actions.findings],
     findRefusal(judged, children),
     findUnrendered(context),
     await findOtherPodTrouble(judged, children),
@@ -94,7 +94,7 @@ export async function runSteps(context: PassContext): Promise<StepResults> {
     findingsOfNested(context),
   ].flat(2);
   const record = {
-    children: [...withListedData([...children.values()], context), ...findUnreachable(context)],
+    children: [...withListedData([...children.values()], context), ...findUnreachableChildren(context)],
     reconciled: { ...reconciledAfter(context), ...(store && { hooks: store.text }) },
   };
   return { findings, done: { ...judged, record, actions: actions.report } };

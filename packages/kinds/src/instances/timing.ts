@@ -17,7 +17,7 @@ export const unwatchedFinding: Finding = { reason: "Unwatched", recheckMs: 60_00
 const retryMs = { first: 500, last: 60_000 } as const;
 
 /** How long an instance's status has said that it waits, in milliseconds. It survives a change of leader. */
-export function waitedBy(instance: KubernetesObject, nowMs: number, deadlineMs: number): number {
+export function waitedMsOf(instance: KubernetesObject, nowMs: number, deadlineMs: number): number {
   const ready = conditionOf(instance, "Ready");
   if (ready?.reason !== "Waiting") return 0;
   const since = conditionOf(instance, "Reconciling");

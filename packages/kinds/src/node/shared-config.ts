@@ -17,9 +17,14 @@ export async function buildModule(
   facts?: FileFacts,
   locate?: ConfigLocator,
 ): Promise<BuiltKind> {
-  const { buildWith } = await import("./build/build-module.ts");
+  const { buildWithConfig } = await import("./build/build-module.ts");
   const entries = Object.entries(config ?? {});
-  return buildWith(module, (kind) => Object.fromEntries(entries.filter(([key]) => declares(kind, key))), facts, locate);
+  return buildWithConfig(
+    module,
+    (kind) => Object.fromEntries(entries.filter(([key]) => declares(kind, key))),
+    facts,
+    locate,
+  );
 }
 
 function declares({ configKeys = [] }: Declaring, key: string): boolean {

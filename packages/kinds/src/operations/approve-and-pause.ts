@@ -7,7 +7,7 @@ import { nameOf, nestedKinds } from "../release/stored/links.ts";
 import { lastCompleted } from "../release/stored/revisions.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { type Approval, approveRollout, pauseRollout } from "./change-rollout.ts";
-import { whenSeen } from "./definitions.ts";
+import { whenDefinitionsSeen } from "./definitions.ts";
 import { type CommandScope, changeDefinition, findRelease } from "./find-definition.ts";
 import { followRollout } from "./follow-rollout.ts";
 import { nextApproval } from "./next-approval.ts";
@@ -26,7 +26,7 @@ export async function approveKind(
   const { client, signal } = options;
   // Just after an apply, a status still names the revision before.
   const names = (await findRelease(name, {}, client, signal)).linked.map(nameOf);
-  await whileControllerRuns(options, (waiting) => whenSeen(names, client, waiting));
+  await whileControllerRuns(options, (waiting) => whenDefinitionsSeen(names, client, waiting));
   const { definition, linked } = await findRelease(name, {}, client, signal);
   const covered = findCovered(definition, linked, { revision, release });
   const nestsCovered = (outer: KindDefinition): boolean =>

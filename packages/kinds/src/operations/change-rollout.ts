@@ -25,7 +25,7 @@ import { lastCompleted } from "../release/stored/revisions.ts";
 import { latestStatusOf } from "../release/stored/rollout-status.ts";
 import { commandTargetOf, withdrawnMessage } from "../release/view/words.ts";
 import { nextApproval } from "./next-approval.ts";
-import { type DecisionOptions, fieldManager, writeRollout, writeWithdrawn } from "./write-decision.ts";
+import { type DecisionOptions, decisionManager, writeRollout, writeWithdrawn } from "./write-decision.ts";
 
 /**
  * Withdraws the latest revision and the abandoned ones before it, so that their instances return to the last completed one.
@@ -97,9 +97,9 @@ export async function resumeRollout(
   ];
   const isWithdrawn = withdrawn.includes(revision);
   // Whoever may write only the status cannot bring a revision back, and the history must not say that they have.
-  if (isWithdrawn) await client.patch(refOf(definition), [], { fieldManager, signal, dryRun: true });
+  if (isWithdrawn) await client.patch(refOf(definition), [], { fieldManager: decisionManager, signal, dryRun: true });
   await writeRollout(definition, rollout, entry, client, signal);
-  if (isWithdrawn) await client.patch(refOf(definition), reinstate, { fieldManager, signal });
+  if (isWithdrawn) await client.patch(refOf(definition), reinstate, { fieldManager: decisionManager, signal });
 }
 
 async function whyNotResumable(

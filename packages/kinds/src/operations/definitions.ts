@@ -55,7 +55,11 @@ export function printable(text: string): string {
 }
 
 /** Resolves once the controller has reported on the latest change of each of these definitions. */
-export async function whenSeen(names: readonly string[], client: KubeClient, signal: AbortSignal): Promise<true> {
+export async function whenDefinitionsSeen(
+  names: readonly string[],
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<true> {
   for (const name of names)
     await watchDefinition(
       name,

@@ -9,7 +9,7 @@ import { stateOf } from "../release/stored/report.ts";
 import { lastCompleted } from "../release/stored/revisions.ts";
 import { commandTargetOf } from "../release/view/words.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
-import { watchDefinition, whenSeen } from "./definitions.ts";
+import { watchDefinition, whenDefinitionsSeen } from "./definitions.ts";
 
 interface FollowOptions extends WaitOptions {
   readonly hasFollowedOuter?: boolean | undefined;
@@ -87,7 +87,7 @@ export async function followRollout(
         onProgress(`${spec.kind}: waiting for the controller to check ${unchecked} instances`);
       });
       void explainWaits(spec, () => wave, options, signal);
-      await whenSeen(options.publishedWith ?? [], client, signal);
+      await whenDefinitionsSeen(options.publishedWith ?? [], client, signal);
       return watchDefinition(metadata.name ?? "", client, signal, decide);
     });
     return ended === undefined ? `timed out: ${last}. The rollout goes on without this command.` : ended.failure;

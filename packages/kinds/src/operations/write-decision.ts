@@ -14,7 +14,7 @@ import {
 import { withOutdatedGate } from "../release/stored/rollout-status.ts";
 import type { WaitOptions } from "./await-controller.ts";
 
-export const fieldManager = "slipway-kinds";
+export const decisionManager = "slipway-kinds";
 
 export interface DecisionOptions extends RequestOptions {
   /** Who has decided and when, for the kind's history. @default the decision is not recorded */
@@ -49,7 +49,7 @@ export function writeWithdrawn(
   const write = (more = {}): Promise<KubernetesObject> => {
     const value = { ...definition.metadata.annotations, [withdrawnAnnotation]: withdrawn.join(","), ...more };
     const operations = [unchanged(definition), { op: "add", path: "/metadata/annotations", value } as const];
-    return client.patch(refOf(definition), operations, { fieldManager, signal });
+    return client.patch(refOf(definition), operations, { fieldManager: decisionManager, signal });
   };
   if (entry === undefined) return write();
   return write({ [undoneAnnotation]: formatUndoneAnnotation(entry) }).catch(ifRefused(write));
@@ -71,7 +71,7 @@ export function patchStatus(
     value === undefined ? [] : [{ op: "add", path: `/status/${name}`, value }],
   );
   const ref = { ...refOf(definition), subresource: "status" };
-  return client.patch(ref, [unchanged(definition), ...operations], { fieldManager, signal });
+  return client.patch(ref, [unchanged(definition), ...operations], { fieldManager: decisionManager, signal });
 }
 
 function unchanged({ metadata }: KubernetesObject): JsonPatchOperation {

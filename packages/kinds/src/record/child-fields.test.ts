@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { haveSameChildren } from "./child-fields.ts";
-import { toChild, toEntry } from "./children.ts";
+import { toChildRecord, toRecordEntry } from "./children.ts";
 
 const child = { apiVersion: "batch/v1", kind: "Job", name: "migrate", uid: "1", upgrade: "first" };
 
@@ -18,5 +18,5 @@ test.for([
 
 test("a child that is not written keeps what was applied and seen, and loses what each pass decides anew", () => {
   const lasting = { ...child, values: "v", mayCrash: true, failing: { Ready: "x" }, startedConfig: { a: "1" } };
-  expect(toChild(toEntry({ ...lasting, prune: "Now", order: 2, waits: "for a pod" }), {})).toEqual(lasting);
+  expect(toChildRecord(toRecordEntry({ ...lasting, prune: "Now", order: 2, waits: "for a pod" }), {})).toEqual(lasting);
 });

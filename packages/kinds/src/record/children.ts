@@ -18,11 +18,11 @@ export function indexChildren(children: readonly ChildRecord[]): ChildRecords {
   return new Map(children.map((child) => [formatObjectKey(refOfChild(child)), child]));
 }
 
-export function toEntry(child: ChildRecord): RecordEntry {
+export function toRecordEntry(child: ChildRecord): RecordEntry {
   return { uid: "", ...lastingPartOf(child), ref: refOfChild(child) };
 }
 
-export function toChild({ ref, dependsOn: _, ...entry }: RecordEntry, more: Partial<ChildRecord>): ChildRecord {
+export function toChildRecord({ ref, dependsOn: _, ...entry }: RecordEntry, more: Partial<ChildRecord>): ChildRecord {
   const { group, version, kind, namespace, name } = ref;
   const all = { apiVersion: formatApiVersion(group, version), kind, namespace, name, ...entry, ...more };
   // Empty values are left out, as the server would do.

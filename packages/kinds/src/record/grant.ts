@@ -92,7 +92,10 @@ function textsOf<Name extends string>(object: JsonObject, ...names: readonly Nam
 /** On an instance: the grants that others had before it. It only ever makes the instance wait, so forging it gains nothing. */
 export const awaitedAnnotation = "slipway/awaited-holds";
 
-export function formatAwaited({ metadata: { uid } }: KubernetesObject, values: readonly string[]): string | undefined {
+export function formatAwaitedGrants(
+  { metadata: { uid } }: KubernetesObject,
+  values: readonly string[],
+): string | undefined {
   return values.length === 0
     ? undefined
     : JSON.stringify({ format, uid, holds: [...new Set(values.map(grantNameOf))] });

@@ -21,7 +21,7 @@ export function formatRun({ event, id, attempt }: HookRun, { object }: Parent): 
 }
 
 /** The run that has created an object. It is `undefined` for a child, and for a hook of an earlier parent of the same name. */
-export function runOf({ metadata }: KubernetesObject, parent: KubernetesObject): HookRun | undefined {
+export function hookRunOf({ metadata }: KubernetesObject, parent: KubernetesObject): HookRun | undefined {
   const [event, id = "", attempt = "", uid] = metadata.annotations?.[runAnnotation]?.split(" ") ?? [];
   return (isHookEvent(event) || event === "action") && uid === parent.metadata.uid ? { event, id, attempt } : undefined;
 }
@@ -29,7 +29,7 @@ export function runOf({ metadata }: KubernetesObject, parent: KubernetesObject):
 /** The `attempt` of an action's object that has a name of its own. No render has that name, so it is never pruned. */
 export const renamedAttempt = "renamed";
 
-export function isRenamed({ metadata }: KubernetesObject): boolean {
+export function isOfRenamedRun({ metadata }: KubernetesObject): boolean {
   return metadata.annotations?.[runAnnotation]?.includes(` ${renamedAttempt} `) === true;
 }
 

@@ -47,7 +47,7 @@ export class SpecResolver {
   resolve(stored: JsonObject, known?: JsonObject): JsonObject {
     const { schema, renamed } = this.names;
     // A cache may hold what the server sent before the schema changed.
-    let spec = withDefaults(pruned(stored, this.#served), this.#served);
+    let spec = withDefaults(pruneSpec(stored, this.#served), this.#served);
     if (renamed.length > 0) spec = withDefaults(withPresentNames(spec, renamed, schema), schema);
     if (known !== undefined) {
       for (const [from, to] of this.#movesTo(known)) spec = moveField(spec, from, to, known);
@@ -124,7 +124,7 @@ function structuralOf(schema: JsonObject): StructuralSchema | undefined {
 }
 
 /** A spec without the fields that a schema lacks. */
-export function pruned(spec: JsonObject, schema: JsonObject): JsonObject {
+export function pruneSpec(spec: JsonObject, schema: JsonObject): JsonObject {
   const structural = structuralOf(schema);
   return structural === undefined ? spec : objectAt(prune(spec, structural, { path: "spec" }).value);
 }

@@ -1,7 +1,7 @@
 import type { JsonObject } from "@slipway/objects";
 import { parseStructuralSchema } from "@slipway/objects/schema";
 import { expect, test } from "vitest";
-import { widen } from "./widen.ts";
+import { widenSchema } from "./widen.ts";
 
 const [text, count] = [{ type: "string" }, { type: "integer" }];
 const any = { "x-kubernetes-preserve-unknown-fields": true };
@@ -26,7 +26,7 @@ test.for<[string, JsonObject, JsonObject, JsonObject]>([
   ["another type", object({ a: count }, rule), object({ a: text }, rule), object({ a: any })],
   ["a map that has become an object", object({ a: text }), { type: "object", additionalProperties: text }, any],
 ])("a schema has room for both sides of %s", ([, schema, earlier, both]) => {
-  expect(widen(schema, earlier)).toEqual(both);
-  expect(widen(schema, both)).toEqual(both);
+  expect(widenSchema(schema, earlier)).toEqual(both);
+  expect(widenSchema(schema, both)).toEqual(both);
   expect(parseStructuralSchema(object({ field: both }), { rules: "lenient" }).schema).toBeDefined();
 });

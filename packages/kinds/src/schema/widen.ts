@@ -4,7 +4,7 @@ import { pathsOf, schemaAt } from "./field-paths.ts";
 const keepsUnknown = "x-kubernetes-preserve-unknown-fields";
 
 /** Returns `schema` with room for all that `earlier` allows: it gains the fields that it lacks, and loses the limits that differ. */
-export function widen(schema: JsonObject, earlier: JsonObject): JsonObject {
+export function widenSchema(schema: JsonObject, earlier: JsonObject): JsonObject {
   if (jsonEquals(schema, earlier)) return schema;
   const isSame = (keyword: string): boolean => jsonEquals(schema[keyword], earlier[keyword]);
   const allowances = Object.entries({ ...earlier, ...schema }).filter(([keyword]) =>
@@ -20,7 +20,7 @@ export function widen(schema: JsonObject, earlier: JsonObject): JsonObject {
   const kept = Object.entries(schema).flatMap(([keyword, value]) => {
     const other = earlier[keyword];
     if (["items", "additionalProperties"].includes(keyword) && isJsonObject(value) && isJsonObject(other))
-      return [[keyword, widen(value, other)]];
+      return [[keyword, widenSchema(value, other)]];
     if (/^x-kubernetes-(list-|validations)/.test(keyword) && !(keepsTypes && isSame("x-kubernetes-list-map-keys")))
       return [];
     return keyword === "default" || isSame(keyword) ? [[keyword, value]] : [];
@@ -39,7 +39,7 @@ export function widenFields(schema: JsonObject, earlier: JsonObject): JsonObject
   return Object.fromEntries(
     Object.entries({ ...own, ...others }).map(([name, other]) => [
       name,
-      widen(objectAt(getMember(own, name) ?? other), objectAt(other)),
+      widenSchema(objectAt(getMember(own, name) ?? other), objectAt(other)),
     ]),
   );
 }

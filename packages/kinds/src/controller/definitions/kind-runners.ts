@@ -7,7 +7,7 @@ import { type KindDefinition, kindDefinitionKind, kindUser } from "../../definit
 import { ReadBudget } from "../../instances/cache/read-budget.ts";
 import { RecentLists } from "../../instances/cache/recent-lists.ts";
 import { servedAmong } from "../../instances/cache/resources.ts";
-import { type KindState, type RunningKind, watchedBy } from "../../instances/cache/running-kind.ts";
+import { fingerprintOfWatches, type KindState, type RunningKind } from "../../instances/cache/running-kind.ts";
 import { InstanceController } from "../../instances/instance-controller.ts";
 import type { Transition } from "../../instances/transition.ts";
 import { type KindPhase, kindPhaseOf } from "../../release/stored/report.ts";
@@ -52,7 +52,7 @@ export interface KindRunner {
   readonly controller: InstanceController;
   readonly rollouts: KindRollouts;
   readonly records: RecordCache;
-  /** The result of {@link watchedBy} when the runner was started. */
+  /** The result of {@link fingerprintOfWatches} when the runner was started. */
   readonly watched: string;
 }
 
@@ -96,7 +96,7 @@ export class KindRunners implements AsyncDisposable {
     if (needsDiscovery(state, present?.controller.kind)) {
       state = { ...state, kinds: await client.kinds({ signal, refresh: true }) };
     }
-    if (present?.watched === watchedBy(state)) {
+    if (present?.watched === fingerprintOfWatches(state)) {
       present.controller.kind.state = state;
       return present;
     }
@@ -169,7 +169,12 @@ export class KindRunners implements AsyncDisposable {
       onChildrenSeen: (key) => this.#listener.onChildrenSeen(name, key),
     });
     const records = new RecordCache(controller.kind.instances);
-    const runner = { controller, rollouts: new KindRollouts(controller), records, watched: watchedBy(state) };
+    const runner = {
+      controller,
+      rollouts: new KindRollouts(controller),
+      records,
+      watched: fingerprintOfWatches(state),
+    };
     this.#running.set(name, runner);
     return runner;
   }

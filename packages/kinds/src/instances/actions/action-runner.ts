@@ -19,7 +19,7 @@ import {
   withoutRun,
   withRun,
 } from "../../record/action-record.ts";
-import { renamedAttempt, runOf, verifyingAttempt } from "../../record/hook-run.ts";
+import { hookRunOf, renamedAttempt, verifyingAttempt } from "../../record/hook-run.ts";
 import { faultOf, isRetriedSilently, unlessRefused } from "../cluster/faults.ts";
 import { confirmInstance } from "../cluster/instance-writer.ts";
 import type { PassContext } from "../context.ts";
@@ -100,7 +100,8 @@ export class ActionRunner {
     const run = this.running;
     if (run === undefined || !isVerification(run.action)) return;
     for (const live of this.objects.started)
-      if (runOf(live, this.#context.parent.object)?.id === run.id) await this.objects.delete(live).catch(unlessRefused);
+      if (hookRunOf(live, this.#context.parent.object)?.id === run.id)
+        await this.objects.delete(live).catch(unlessRefused);
     if (isOfRelease(run)) await this.#store(withoutRun(this.record, run));
     else await this.#save({ ...run, state: "Skipped", message: "it has made way for a change of the instance" });
   }
@@ -157,7 +158,7 @@ export class ActionRunner {
   /** The step of a started object that the render has dropped since, so that it may still finish. */
   #unrendered({ id, isStarted }: RecordedRun, key: ObjectKey): ActionStep | undefined {
     const live = this.objects.at(key);
-    if (live === undefined || !(isStarted || runOf(live, this.#context.parent.object)?.id === id)) return undefined;
+    if (live === undefined || !(isStarted || hookRunOf(live, this.#context.parent.object)?.id === id)) return undefined;
     return { target: createTarget(live), isNested: isInstance(live) && !isHook(live) };
   }
 
@@ -166,7 +167,7 @@ export class ActionRunner {
     const hook = hookOf(run, rendered);
     const { key, ref } = hook.target;
     const isOfRun = (live: KubernetesObject): boolean =>
-      keyOf(live) === key && runOf(live, parent.object)?.id === run.id;
+      keyOf(live) === key && hookRunOf(live, parent.object)?.id === run.id;
     const fails = (fact: string): Wait => ({ message: `${formatReference(ref)} ${fact}`, hasFailed: true });
     if (deleted.some((job) => isOfRun(job) && isCompleteJob(job))) return undefined;
     await this.objects.refresh(hook.target);

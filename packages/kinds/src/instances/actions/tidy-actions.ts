@@ -11,7 +11,7 @@ import {
   runsToEnd,
 } from "@slipway/objects/facts";
 import { actionRecordOf, reportedRecordOf } from "../../record/action-record.ts";
-import { isOfVerification, runOf } from "../../record/hook-run.ts";
+import { hookRunOf, isOfVerification } from "../../record/hook-run.ts";
 import { unlessRefused } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import { isRequiredByPods } from "../hooks/hook-needs.ts";
@@ -34,7 +34,7 @@ export async function tidyActions(
   for (const key of cached.filter(isOfAction).map(keyOf)) {
     const live = objects.at(key);
     if (live === undefined || !isOfAction(live) || live.metadata.deletionTimestamp !== undefined) continue;
-    const [id, ref] = [runOf(live, instance)?.id, refOf(live)];
+    const [id, ref] = [hookRunOf(live, instance)?.id, refOf(live)];
     const run = runs.find((each) => each.id === id);
     const hasSucceeded = run?.state === "Succeeded";
     if (isOfVerification(live) && isDropped(key)) {

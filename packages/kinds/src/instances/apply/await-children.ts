@@ -25,7 +25,7 @@ export async function awaitChildren(written: WrittenChildren): Promise<JudgedChi
   return { ...written, waitingFor: wait?.hasFailed ? wait : (running ?? wait) };
 }
 
-export function findUnready({ plan, readiness, waitingFor }: JudgedChildren): Findings {
+export function findUnreadyChild({ plan, readiness, waitingFor }: JudgedChildren): Findings {
   if (waitingFor === undefined) return plan.changes.some(isLeftToForeignAutoscaler) ? [unwatchedFinding] : [];
   const { message, hasFailed, live, recheckMs } = waitingFor;
   const child = live && refOf(live);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { purposeOf, waitsFor } from "./dependencies.ts";
+import { mustAwaitDependency, purposeOf } from "./dependencies.ts";
 
 test.each([
   ["change", "indirect", true, true],
@@ -10,7 +10,7 @@ test.each([
   ["undo", "Job", true, false],
   ["undo", "direct", false, true],
 ] as const)("%s, %s dependency, child exists: %s, waits: %s", (purpose, sort, exists, waits) => {
-  expect(waitsFor({ isDirect: sort !== "indirect", isJob: sort === "Job" }, purpose, exists)).toBe(waits);
+  expect(mustAwaitDependency({ isDirect: sort !== "indirect", isJob: sort === "Job" }, purpose, exists)).toBe(waits);
 });
 
 test.each([

@@ -30,7 +30,11 @@ export interface UnreadyDependency {
  * Whether a write waits for a dependency that is not ready. Nothing is created before what it needs. A fix still waits
  * for its Jobs, since new code must not run before its migration.
  */
-export function waitsFor({ isDirect, isJob }: UnreadyDependency, purpose: WritePurpose, exists: boolean): boolean {
+export function mustAwaitDependency(
+  { isDirect, isJob }: UnreadyDependency,
+  purpose: WritePurpose,
+  exists: boolean,
+): boolean {
   if (purpose === "change") return true;
   return isDirect && (!exists || purpose === "repair" || (purpose === "fix" && isJob));
 }
@@ -63,7 +67,11 @@ export function waitsForDependency(change: Change, { plan, readiness, context }:
   return plan.targets.some(
     (other) =>
       unready.has(other.key) &&
-      waitsFor({ isDirect: direct.has(other.key), isJob: isJob(other.ref) }, purpose, change.action !== "create"),
+      mustAwaitDependency(
+        { isDirect: direct.has(other.key), isJob: isJob(other.ref) },
+        purpose,
+        change.action !== "create",
+      ),
   );
 }
 

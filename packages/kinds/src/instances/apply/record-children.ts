@@ -1,9 +1,9 @@
 import { type ChildRecord, withNeeds } from "@slipway/deploy/engine";
 import { builtInScope, type ObjectKey } from "@slipway/objects";
-import { type ChildRecords, toChild } from "../../record/children.ts";
+import { type ChildRecords, toChildRecord } from "../../record/children.ts";
 import { recordDeferred } from "../cause/child-cause.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
-import { recordRuns } from "../workloads/job-runs.ts";
+import { recordJobRuns } from "../workloads/job-runs.ts";
 import type { JudgedChildren } from "./await-children.ts";
 import type { TendedWorkloads } from "./tend-workloads.ts";
 
@@ -30,9 +30,9 @@ export function recordChildren(judged: JudgedChildren, { configs }: TendedWorklo
       ...(deferred.has(key) && recordDeferred({ target, live: live.get(key) }, context)),
       ...configs.get(key),
       ...readiness.notesOn(key),
-      ...recordRuns(target, isPostponed ? undefined : entries.get(key), context),
+      ...recordJobRuns(target, isPostponed ? undefined : entries.get(key), context),
     };
-    if (entry !== undefined) children.set(key, toChild(entry, more));
+    if (entry !== undefined) children.set(key, toChildRecord(entry, more));
   }
   return children;
 }

@@ -65,7 +65,7 @@ function readResources({ definition: { spec }, kinds }: KindState): readonly Wat
   ];
 }
 
-/** The watches of one kind. They are made anew when {@link watchedBy} changes. */
+/** The watches of one kind. They are made anew when {@link fingerprintOfWatches} changes. */
 export class RunningKind implements AsyncDisposable {
   readonly options: KindOptions;
   readonly served: ServedInstances;
@@ -205,7 +205,7 @@ export class RunningKind implements AsyncDisposable {
 }
 
 /** A text that differs whenever a kind needs other watches. */
-export function watchedBy({ definition: { metadata, spec }, crd, kinds }: KindState): string {
+export function fingerprintOfWatches({ definition: { metadata, spec }, crd, kinds }: KindState): string {
   const resources = [spec.creates, spec.reads, spec.fixedReads?.map(({ resource }) => resource)].map((names) =>
     servedAmong(names, kinds).map((each) => `${resourceName(each)}/${each.version}`),
   );

@@ -4,7 +4,7 @@ import { refOf } from "@slipway/objects/cluster";
 import { isBeyondNamespace, isOwnedBy, keyOf, runsToEnd } from "@slipway/objects/facts";
 import { indexChildren, recordedChildren } from "../../record/children.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
-import { runOf } from "../../record/hook-run.ts";
+import { hookRunOf } from "../../record/hook-run.ts";
 import { isManagedBy } from "../../record/owners.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import { dependentIdOf } from "../prune/prune-order.ts";
@@ -22,7 +22,7 @@ export function nextToDelete(objects: readonly KubernetesObject[], parent: Paren
   const ranks = objects.map((live) => {
     const [record, isOwned] = [records.get(keyOf(live)), isOwnedBy(parent.object, live)];
     // The finished pod of a hook would keep a claim from being deleted.
-    if (isOwned && runOf(live, parent.object) && runsToEnd(refOf(live))) return Number.POSITIVE_INFINITY;
+    if (isOwned && hookRunOf(live, parent.object) && runsToEnd(refOf(live))) return Number.POSITIVE_INFINITY;
     // A child that is being pruned has left the record, and still goes before what it needs.
     const isPruned = isOwned && record === undefined && live.metadata.deletionTimestamp !== undefined;
     if (isPruned && (hasDeleteHooks(live) || dependents.has(dependentIdOf(live)))) return Number.POSITIVE_INFINITY;

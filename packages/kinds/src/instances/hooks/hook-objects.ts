@@ -30,7 +30,7 @@ import {
   runsToEnd,
 } from "@slipway/objects/facts";
 import { adoptionPatch } from "../../record/adoption-marks.ts";
-import { formatRun, isOfVerification, runAnnotation, runOf } from "../../record/hook-run.ts";
+import { formatRun, hookRunOf, isOfVerification, runAnnotation } from "../../record/hook-run.ts";
 import { isForeignTo, isManagedBy } from "../../record/owners.ts";
 import { ChildReadiness } from "../apply/child-readiness.ts";
 import { creatingOnly } from "../cluster/create-only.ts";
@@ -57,7 +57,7 @@ export class HookObjects {
   /** The objects that were created as hooks of this parent, and are not being deleted. */
   get started(): readonly KubernetesObject[] {
     const { object } = this.#context.parent;
-    return [...this.#live.values()].filter((each) => runOf(each, object) && !each.metadata.deletionTimestamp);
+    return [...this.#live.values()].filter((each) => hookRunOf(each, object) && !each.metadata.deletionTimestamp);
   }
 
   at(key: ObjectKey): KubernetesObject | undefined {
@@ -141,7 +141,7 @@ export class HookObjects {
       old &&
       (runsToEnd(ref) || (hook.deletePolicies.includes("before-hook-creation") && !(await this.#staysInPlace(hook))))
     )
-      await (runOf(old, parent.object)?.id === hook.id ? this.#deleteUnchanged(old) : this.delete(old));
+      await (hookRunOf(old, parent.object)?.id === hook.id ? this.#deleteUnchanged(old) : this.delete(old));
     const left = this.#live.get(key);
     if (left?.metadata.deletionTimestamp !== undefined) {
       return { message: `${formatReference(ref)}: the old one is being deleted`, hasFailed: false };

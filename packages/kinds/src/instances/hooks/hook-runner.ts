@@ -2,7 +2,7 @@ import type { HookStep, Target } from "@slipway/deploy";
 import { ApiStatusError, formatReference, type KubernetesObject } from "@slipway/objects";
 import { deletePoliciesOf, isCompleteJob, keyOf } from "@slipway/objects/facts";
 import type { Finding } from "../../record/findings.ts";
-import { runAnnotation, runOf } from "../../record/hook-run.ts";
+import { hookRunOf, runAnnotation } from "../../record/hook-run.ts";
 import { digestOfAll } from "../cause/digests.ts";
 import { isRetriedSilently } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
@@ -114,13 +114,13 @@ export class HookRunner {
     const { id, attempt, event, target } = hook;
     const { parent, deleted = [] } = this.#context;
     const { failure } = this.#store.record;
-    if (deleted.some((job) => runOf(job, parent.object)?.id === id && isCompleteJob(job))) return "done";
+    if (deleted.some((job) => hookRunOf(job, parent.object)?.id === id && isCompleteJob(job))) return "done";
     const live = this.#objects.at(target.key);
     // A restore may bring back the Job of an install hook whose result the backup's record did not have yet.
     const isRestored = this.#store.record.inherited !== undefined && event.endsWith("-install") && isOnceId(id);
     if (isRestored && live?.metadata.annotations?.[runAnnotation]?.includes(` ${id} `) && isCompleteJob(live))
       return "done";
-    const run = live && runOf(live, parent.object);
+    const run = live && hookRunOf(live, parent.object);
     if (live !== undefined && run?.id === id) {
       const wait = await this.#objects.judge(hook, live);
       if (wait === undefined) return "done";
@@ -179,7 +179,7 @@ export class HookRunner {
     const open = new Set(this.pending(due).map(({ event }) => event));
     const needed = new Set(due.map(({ id }) => id));
     for (const live of this.#objects.started) {
-      const run = runOf(live, this.#context.parent.object);
+      const run = hookRunOf(live, this.#context.parent.object);
       if (run === undefined || run.event === "action") continue;
       needed.add(run.id);
       if (!done.includes(run.id)) await this.#objects.patch(live, pauseTimeToLivePatch(live));

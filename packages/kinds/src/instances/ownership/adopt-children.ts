@@ -19,7 +19,7 @@ import type { RenderRequest } from "../render/render-request.ts";
 import { isSecretOf, readSecret, saveSecret, secretWith } from "../secrets/generated-secret.ts";
 import { findSeeds, isUsedBy, type Seed } from "../secrets/seed-secret.ts";
 import { findingOfRefusal } from "../status/refusals.ts";
-import { findingOf } from "../status/wording.ts";
+import { findingOfOutcome } from "../status/wording.ts";
 
 export interface AdoptionPlan {
   readonly context: PassContext;
@@ -107,7 +107,7 @@ export async function adoptChildren(context: PassContext): Promise<Findings> {
   const { parent, revision, cached, secrets, applied, onRead, kind, reader } = context;
   const mayAdopt = (live: KubernetesObject): boolean => isMarkedFor(live, parent);
   const plan = await planAdoption({ parent, revision, cached, secrets, applied, onRead }, kind, { reader, mayAdopt });
-  if ("state" in plan) return [findingOf(plan)];
+  if ("state" in plan) return [findingOfOutcome(plan)];
   const refusal = findingOfRefusal(plan.pass, plan.context);
   if (refusal !== undefined) return [refusal];
   const marked = plan.existing.filter(mayAdopt);

@@ -31,7 +31,7 @@ import { canCreateOnly } from "../cluster/create-only.ts";
 import { faultOf, isRetriedSilently, listingWith } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import type { ChildProblem } from "../status/refusals.ts";
-import { isDueAgain, runsAtEveryUpgrade, withPresentLabels } from "../workloads/job-runs.ts";
+import { isJobDueAgain, runsAtEveryUpgrade, withPresentLabels } from "../workloads/job-runs.ts";
 import { examineKeepingLiveValues, findObstacleToReplacing } from "./immutable-fields.ts";
 import { regainsField } from "./pruned-fields.ts";
 import { withKeysOfOthers } from "./selector-keys.ts";
@@ -136,7 +136,7 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
     hasOnlyMarks: true,
     alignsLists: true,
     countsAsMarked: isReplaceable(target.ref) && (direction !== "forward" || runsAtEveryUpgrade(target, context)),
-    recreates: () => isDueAgain(target, present, context),
+    recreates: () => isJobDueAgain(target, present, context),
     policyOf: (conflict) => {
       if (defaultPolicy(conflict, target.body) === "give-up") return "give-up";
       const { field, holder } = conflict;

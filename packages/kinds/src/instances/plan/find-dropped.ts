@@ -4,7 +4,7 @@ import { checkRevisionLimit, isKept } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectRef } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { keyOf } from "@slipway/objects/facts";
-import { isOfVerification, isRenamed, runOf } from "../../record/hook-run.ts";
+import { hookRunOf, isOfRenamedRun, isOfVerification } from "../../record/hook-run.ts";
 import { hasLabelsOf, isManagedBy } from "../../record/owners.ts";
 import { mayVary } from "../../render/read-record.ts";
 import { claimKind } from "../cache/resources.ts";
@@ -40,7 +40,9 @@ export async function findDropped(
   const hookKeys = new Set(hooks.map(({ key }) => key));
   const children = cached
     .filter((live) => hasLabelsOf(parent, live) && isManagedBy(parent, live) && !isOfVerification(live))
-    .filter((live) => live.metadata.deletionTimestamp === undefined && !hookKeys.has(keyOf(live)) && !isRenamed(live));
+    .filter(
+      (live) => live.metadata.deletionTimestamp === undefined && !hookKeys.has(keyOf(live)) && !isOfRenamedRun(live),
+    );
   const bodies = targets.map(({ body }) => body);
   let byRevision = 0;
   const examined = children
@@ -55,7 +57,7 @@ export async function findDropped(
         byRevision += 1;
       // An earlier edit, a successor or a hook's successor need not wait for the verdict on the code.
       const isOverdue = child?.prune === "Now" && child.byNewCode !== true;
-      const mayWait = !isOverdue && passed.heir === undefined && runOf(live, parent.object) === undefined;
+      const mayWait = !isOverdue && passed.heir === undefined && hookRunOf(live, parent.object) === undefined;
       const byNewCode = mayWait && isByNewCode(keyOf(live), context);
       return { ref: refOf(live), live, prune, sparesData, byNewCode, ...passed };
     });

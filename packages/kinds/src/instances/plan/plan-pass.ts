@@ -2,7 +2,7 @@ import type { Change, Target } from "@slipway/deploy";
 import { mapBounded, orderTargets, type RecordEntry } from "@slipway/deploy/engine";
 import { formatObjectKey, type ObjectKey } from "@slipway/objects";
 import { isCompleteJob, isNamespace, keyOf } from "@slipway/objects/facts";
-import { type LiveObjects, toEntry } from "../../record/children.ts";
+import { type LiveObjects, toRecordEntry } from "../../record/children.ts";
 import { faultOf } from "../cluster/faults.ts";
 import type { Cost } from "../consequences/verdicts.ts";
 import type { PassContext } from "../context.ts";
@@ -135,7 +135,7 @@ function entriesOf({ parent, recorded, deleted = [] }: PassContext, live: PassPl
   const completed = new Set(deleted.filter(isCompleteJob).map(({ metadata }) => metadata.uid));
   const entries = new Map<ObjectKey, RecordEntry>();
   for (const [key, child] of recorded) {
-    const entry = withValidFingerprint(toEntry(child), live.get(key), parent.fieldManager);
+    const entry = withValidFingerprint(toRecordEntry(child), live.get(key), parent.fieldManager);
     entries.set(key, entry.jobSpec && completed.has(entry.uid) ? { ...entry, isComplete: true } : entry);
   }
   return entries;

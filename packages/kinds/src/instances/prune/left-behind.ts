@@ -17,7 +17,7 @@ import { unwatchedFinding } from "../timing.ts";
  * The recorded children whose resource has left `creates`. The kind can neither see nor delete them, so they stay in the
  * record until the entry is back.
  */
-export function findUnreachable({ parent, cause, rendered, kind }: PassContext): readonly ChildRecord[] {
+export function findUnreachableChildren({ parent, cause, rendered, kind }: PassContext): readonly ChildRecord[] {
   if (isProvisional(rendered)) return []; // it keeps all records as they are, and may still want those children
   const [{ definition, kinds }, isEdited] = [kind.state, cause.by.has("tenant") || cause.by.has("parent")];
   return recordedChildren(parent.object).flatMap((child) => {
@@ -65,7 +65,7 @@ export function leavesNamespaceOpen(objects: readonly KubernetesObject[]): boole
 export function findLeftBehind(children: ChildRecords, context: PassContext): Findings {
   const { parent, rendered, cached } = context;
   const findings: Finding[] = [];
-  for (const record of [...children.values(), ...findUnreachable(context)]) {
+  for (const record of [...children.values(), ...findUnreachableChildren(context)]) {
     const [child, { prune, isLeftBehind, holdsData = "", mayHoldData = "" }] = [refOfChild(record), record];
     if (isLeftBehind) findings.push({ reason: "Unreachable", child });
     // While a kind is not served, the children that depend on it look dropped.

@@ -2,8 +2,8 @@ import type { Removal } from "@slipway/deploy";
 import { hasPruneConsent, isKept, judgeRemovals, mapBounded, recordedUid } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubeClient, type ObjectKey } from "@slipway/objects";
 import { actionRecordOf } from "../../record/action-record.ts";
-import { type ChildRecords, toChild } from "../../record/children.ts";
-import { runOf } from "../../record/hook-run.ts";
+import { type ChildRecords, toChildRecord } from "../../record/children.ts";
+import { hookRunOf } from "../../record/hook-run.ts";
 import type { JudgedChildren } from "../apply/await-children.ts";
 import { isIngressOrRoute } from "../apply/new-routes.ts";
 import { ifForbidden } from "../cluster/faults.ts";
@@ -65,7 +65,7 @@ export async function pruneChildren(
     const more = { prune, isAwaited, sparesData, holdsData, mayHoldData, awaitsEmpty, claimStems: claimStemsOf(live) };
     children.set(
       key,
-      toChild({ ref, uid: recordedUid(live) }, { ...more, byNewCode, order: recorded.get(key)?.order }),
+      toChildRecord({ ref, uid: recordedUid(live) }, { ...more, byNewCode, order: recorded.get(key)?.order }),
     );
   }
   const due = plan.dropped.filter(({ ref }) => reasons.has(formatObjectKey(ref)));
@@ -98,7 +98,7 @@ async function isStillNeeded({ live: child, heir }: DroppedChild, judged: Judged
   const { context } = judged;
   if (heir !== undefined && !judged.live.has(heir) && judged.problems.length === 0) return true;
   if (judged.awaitsHook || [...judged.predecessors.values()].flat().some(({ live }) => live === child)) return true;
-  const run = runOf(child, context.parent.object);
+  const run = hookRunOf(child, context.parent.object);
   if (
     run &&
     actionRecordOf(context.writer.instance)?.runs.some(({ id, state }) => id === run.id && state === "Running")

@@ -17,7 +17,7 @@ export interface AppliedReads {
 }
 
 /** Returns `applied` if the instance's status is still about the same render. */
-export function matchingStatus(
+export function readsIfStillApplied(
   applied: AppliedReads | undefined,
   instance: KubernetesObject,
 ): AppliedReads | undefined {

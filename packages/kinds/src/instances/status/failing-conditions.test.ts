@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { renewFailing } from "./failing-conditions.ts";
+import { renewFailingNotes } from "./failing-conditions.ts";
 
 const facts = {
   revision: "new",
@@ -22,9 +22,9 @@ test.each([
   ["an undo keeps it for the next fix", by("abandoned"), "failing", { isInOpenRelease: false }, by("abandoned")],
   ["a completed revision passes none on", by("stable"), "failing", {}, {}],
 ] as const)("%s", (_, before, health, more, after) => {
-  expect(renewFailing(before && { Backup: before }, [{ id: "Backup", health }], { ...facts, ...more }).Backup).toEqual(
-    after,
-  );
+  expect(
+    renewFailingNotes(before && { Backup: before }, [{ id: "Backup", health }], { ...facts, ...more }).Backup,
+  ).toEqual(after);
 });
 
 const [early, movedAt, late] = ["2026-01-01T01:00:00Z", "2026-01-01T02:00:00Z", "2026-01-01T03:00:00Z"] as const;
@@ -37,7 +37,7 @@ test.each([
   ["a fix waits for no run", by("abandoned"), early, {}],
   ["nor does a revision that is published again", by("new"), early, {}],
 ] as const)("%s", (_, before, began, blame) => {
-  const notes = renewFailing(before && { Run: before }, [{ id: "Run", health: "failing", began }], {
+  const notes = renewFailingNotes(before && { Run: before }, [{ id: "Run", health: "failing", began }], {
     ...facts,
     movedAt,
   });

@@ -60,7 +60,7 @@ const lastRun = { type: "LastRunSucceeded", status: "False", reason: "JobFailed"
  * The next `failing` of a child's record. A note has the `revision` that answers for the failure and `since` when, or is empty if
  * none does. It stays until the condition is fine or gone, so that a failed retry is not taken for a new failure.
  */
-export function renewFailing(
+export function renewFailingNotes(
   before: ChildRecord["failing"],
   seen: readonly Pick<Seen, "id" | "health" | "began">[],
   facts: BlameFacts,
@@ -119,7 +119,7 @@ export async function findFailingConditions(
     const isUntried = child.kind === "HorizontalPodAutoscaler" && conditionOf(child, "ScalingActive") === undefined;
     if (before === undefined && !isUntried && seen.every(({ health }) => health !== "failing")) return [];
     const facts = blameFactsOf(context, record.movedAt);
-    const failing = { ...renewFailing(before, seen, facts), ...(isUntried && { ScalingActive: {} }) };
+    const failing = { ...renewFailingNotes(before, seen, facts), ...(isUntried && { ScalingActive: {} }) };
     children.set(key, Object.keys(failing).length === 0 ? record : { ...record, failing });
     return failingAmong(seen).map(({ id, finding }) =>
       withRegression(finding, facts.isInOpenRelease ? textAt(failing, id, "since") : "", context),

@@ -245,7 +245,7 @@ export function sentencesOf(findings: Findings): readonly string[] {
 }
 
 /** The finding for an outcome that is worded already, such as that of a failed render. */
-export function findingOf({ state, reason, message }: ReconcileOutcome): Finding {
+export function findingOfOutcome({ state, reason, message }: ReconcileOutcome): Finding {
   if (reason === "Waiting") return { reason: state === "stalled" ? "ChildFailed" : reason, message };
   const quoting = ["RenderFailed", "SecretLost", "NotAllowed", "NotOwned", "Deleting"] as const;
   return { reason: quoting.find((each) => each === reason) ?? "ApplyFailed", message };

@@ -1,7 +1,7 @@
 import { refOf } from "@slipway/objects/cluster";
 import { expect, test } from "vitest";
 import { fakePass, nowMs, object, recordOf, type Scene, withMetadata } from "../../../../../tests/support/fake-pass.ts";
-import { awaitedAnnotation, formatAwaited } from "../../record/grant.ts";
+import { awaitedAnnotation, formatAwaitedGrants } from "../../record/grant.ts";
 import { judgeWish } from "./request-values.ts";
 
 const shop = { definition: "shops.acme.example", namespace: "n", name: "shop" };
@@ -11,7 +11,7 @@ const wish = { instance: shop, value: "host=a", child: refOf(object("Service/a")
 /** The instance, after the one with that uid has found the value taken. */
 function awaitedBy(uid: string): Scene {
   const instance = object("Shop/shop");
-  const annotations = { [awaitedAnnotation]: formatAwaited(withMetadata(instance, { uid }), [wish.value]) };
+  const annotations = { [awaitedAnnotation]: formatAwaitedGrants(withMetadata(instance, { uid }), [wish.value]) };
   return { instance: withMetadata(instance, { annotations }) };
 }
 

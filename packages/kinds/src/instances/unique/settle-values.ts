@@ -11,7 +11,13 @@ import { isKindAbsent } from "@slipway/objects/cluster";
 import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
 import { instanceLabel } from "../../definition/names.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
-import { awaitedAnnotation, formatAwaited, instanceNameOf, isSameInstance, whenAwaited } from "../../record/grant.ts";
+import {
+  awaitedAnnotation,
+  formatAwaitedGrants,
+  instanceNameOf,
+  isSameInstance,
+  whenAwaited,
+} from "../../record/grant.ts";
 import { restoredRecordOf } from "../../record/instance-record.ts";
 import { describeValue, showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
 import { lastCompleted } from "../../release/stored/revisions.ts";
@@ -42,7 +48,7 @@ export async function settleValues(applied: Applied): Promise<Findings> {
   const awaited = plan.requests.filter(({ availability }) => availability === "taken" || availability === "duplicate");
   for (const request of awaited) findings.push(...(await awaitValue(request, context)));
   const values = awaited.map(({ value }) => value);
-  const note = formatAwaited(parent.object, values);
+  const note = formatAwaitedGrants(parent.object, values);
   const isKnown = (cause.isWholeRender || note !== undefined) && !awaited.some(({ yieldsMs }) => yieldsMs);
   if (isKnown && note !== writer.instance.metadata.annotations?.[awaitedAnnotation])
     await writer.annotate({ [awaitedAnnotation]: note });

@@ -1,7 +1,7 @@
 import { createTarget } from "@slipway/deploy/engine";
 import { expect, test } from "vitest";
 import { fakePass, object, recordOf, type Scene, withMetadata } from "../../../../../tests/support/fake-pass.ts";
-import { isDueAgain, recordRuns, withPresentLabels } from "./job-runs.ts";
+import { isJobDueAgain, recordJobRuns, withPresentLabels } from "./job-runs.ts";
 
 const job = object("Job/migrate");
 const target = createTarget(job);
@@ -13,7 +13,7 @@ const before: Scene = {
   definition: { scale: { specReplicasPath: ".spec.replicas" } },
 };
 const entry = { ref: target.ref, uid: "" };
-const records = [recordOf(job, recordRuns(target, entry, fakePass(before)))];
+const records = [recordOf(job, recordJobRuns(target, entry, fakePass(before)))];
 const edit: Scene = { by: ["tenant"], instance: { spec: { image: "b", replicas: 1 } }, rendered: charts("b") };
 const revision: Scene = { by: ["revision"], revision: "two" };
 
@@ -31,13 +31,13 @@ test.for<[string, Scene, boolean]>([
   ["an edit, if an earlier version has made it", { ...edit, records: [recordOf(job)] }, false],
   ["a revision, if an earlier version has made it", { ...revision, records: [recordOf(job)] }, true],
 ])("whether a chart's Job that is named by the Helm release's revision runs again after %s", ([, scene, isDue]) => {
-  expect(isDueAgain(target, job, fakePass({ ...before, records, ...scene }))).toBe(isDue);
+  expect(isJobDueAgain(target, job, fakePass({ ...before, records, ...scene }))).toBe(isDue);
 });
 
 test("a run stays due until it is applied, and its unrecorded successor is not replaced", () => {
   const pass = fakePass({ ...before, records, ...edit });
-  expect(recordRuns(target, undefined, pass).upgrade).toBe(records[0]?.upgrade);
-  expect(isDueAgain(target, withMetadata(job, { uid: "successor" }), pass)).toBe(false);
+  expect(recordJobRuns(target, undefined, pass).upgrade).toBe(records[0]?.upgrade);
+  expect(isJobDueAgain(target, withMetadata(job, { uid: "successor" }), pass)).toBe(false);
 });
 
 test.for([
@@ -45,7 +45,7 @@ test.for([
   ["its pods", { metadata: { labels: { a: "1" } }, spec: { hostname: "b" } }, false],
 ] as const)("whether a Job that was cleaned up still counts as done if %s change", ([, template, isDone]) => {
   const jobOf = (each: object) => createTarget(object("Job/migrate", { spec: { template: each } }));
-  const runsOf = (each: object) => recordRuns(jobOf(each), { ...entry, jobSpec: "any" }, fakePass());
+  const runsOf = (each: object) => recordJobRuns(jobOf(each), { ...entry, jobSpec: "any" }, fakePass());
   const ran = runsOf({ metadata: { labels: { a: "1" } }, spec: { hostname: "a" } });
   const found = withPresentLabels({ ...entry, ...ran }, jobOf(template), fakePass({ records: [recordOf(job, ran)] }));
   expect(found?.jobSpec === runsOf(template).jobSpec).toBe(isDone);

@@ -24,7 +24,7 @@ export function runsAtEveryUpgrade({ key, ref, body }: Target, { rendered, recor
  * Whether a chart's Job has to run again: after a revision or an edit, other than scaling, that changes a chart's
  * values or what is rendered.
  */
-export function isDueAgain(target: Target, live: KubernetesObject | undefined, context: PassContext): boolean {
+export function isJobDueAgain(target: Target, live: KubernetesObject | undefined, context: PassContext): boolean {
   const [record, { isWholeRender, isFirst }] = [context.recorded.get(target.key), context.cause];
   if (record === undefined || !runsAtEveryUpgrade(target, context) || !isWholeRender || isFirst) return false;
   // A Job with another uid is the successor, from a pass that ended before it could record that.
@@ -46,7 +46,7 @@ export function withPresentLabels(
  * What to add to a Job's record. The hashes are of the Job as it is rendered, without the labels that it has kept.
  * @param applied absent while the Job's change is pending
  */
-export function recordRuns(
+export function recordJobRuns(
   target: Target,
   applied: RecordEntry | undefined,
   context: PassContext,

@@ -26,7 +26,7 @@ export interface BuiltKind {
 export type ConfigLocator = (field: string) => string;
 
 /** Bundles a module and assembles its objects. `configFor` is told which keys the module declares. */
-export async function buildWith(
+export async function buildWithConfig(
   modulePath: string,
   configFor: (kind: Pick<BuiltKind, "configKeys">) => JsonObject | "skipped" | undefined,
   facts: FileFacts = new FileFacts(),

@@ -18,7 +18,7 @@ import { withoutRollout } from "./without-rollout.ts";
 const MAX_GZIPPED_KIB = 700;
 
 const here = fileURLToPath(import.meta.url);
-export const resolution: { conditionNames?: string[] } =
+export const resolveOptions: { conditionNames?: string[] } =
   extname(here) === ".ts" ? { conditionNames: ["slipway-source", "browser", "default"] } : {};
 
 export interface Bundle {
@@ -50,7 +50,7 @@ export async function bundleModule(module: string, inputs: BuildInputs, keepsRol
     input: ENTRY,
     cwd: folder,
     platform: "browser",
-    resolve: resolution,
+    resolve: resolveOptions,
     moduleTypes: textModuleTypes,
     transform: { target: "es2023", define: { "import.meta": '{"url":""}', "process.env.NODE_ENV": '"production"' } },
     plugins: [

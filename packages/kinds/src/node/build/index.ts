@@ -1,5 +1,5 @@
 import type { JsonObject } from "@slipway/objects";
-import { type BuiltKind, buildWith } from "./build-module.ts";
+import { type BuiltKind, buildWithConfig } from "./build-module.ts";
 
 export { defineStandIn, type StandIn } from "../../author/stand-in.ts";
 export { instanceCrd } from "../../definition/instance-crd.ts";
@@ -24,5 +24,5 @@ export interface BuildOptions {
  * @throws {SlipwayError} `READ_FAILED` if there is no such file.
  */
 export async function buildKind(modulePath: string, { config, skipsConfig }: BuildOptions = {}): Promise<BuiltKind> {
-  return buildWith(modulePath, () => (skipsConfig === true ? "skipped" : config));
+  return buildWithConfig(modulePath, () => (skipsConfig === true ? "skipped" : config));
 }

@@ -3,7 +3,7 @@ import { basename, dirname } from "node:path";
 import { compileFunction } from "node:vm";
 import type { Plugin } from "rolldown";
 import type { StandIn } from "../../author/stand-in.ts";
-import { BUILTIN, describeProblem, isAuthorsFile, resolution, sandboxModules, testingEntries } from "./bundle.ts";
+import { BUILTIN, describeProblem, isAuthorsFile, resolveOptions, sandboxModules, testingEntries } from "./bundle.ts";
 import { KindError } from "./kind-error.ts";
 import { ownFile } from "./own-code.ts";
 import { textModuleTypes } from "./text-files.ts";
@@ -36,7 +36,7 @@ export async function loadStandIns(
     input: module,
     cwd: folder,
     platform: "browser",
-    resolve: resolution,
+    resolve: resolveOptions,
     moduleTypes: textModuleTypes,
     plugins: [
       standInModules,

@@ -16,7 +16,7 @@ import { crdLabel, instanceCrd, servedBy, servedVersions, specResolverOf } from 
 import type { KindDefinition, KindSpec } from "../../definition/kind-definition.ts";
 import { formatKey, listSome } from "../../definition/names.ts";
 import { keywordsTo, parsePath, pathsOf, schemaAt } from "../../schema/field-paths.ts";
-import { pruned } from "../../schema/resolve-spec.ts";
+import { pruneSpec } from "../../schema/resolve-spec.ts";
 
 /** Whether the stored instances have to be checked before `spec` may replace what the CRD serves. */
 export function changesSchema(spec: KindSpec, crd: KubernetesObject): boolean {
@@ -102,7 +102,7 @@ function specCheck(
     const kept = prune(stored, next, { path: "spec" });
     const [difference] = diffObjects(
       { spec: before.resolve(stored) },
-      { spec: pruned(after.resolve(stored, known), known) },
+      { spec: pruneSpec(after.resolve(stored, known), known) },
     );
     const isLost =
       difference !== undefined &&

@@ -15,7 +15,7 @@ import { recordedChildren } from "../../record/children.ts";
 import { revisionFor } from "../../release/decide/assignment.ts";
 import { isPaused } from "../../release/stored/instance.ts";
 import { assignmentOf } from "../../release/stored/revisions.ts";
-import { inPages } from "../instances/preview-instances.ts";
+import { forEachInstance } from "../instances/preview-instances.ts";
 
 /** An entry of `creates` or `reads` that an instance needs, and that the definition lacks. */
 export interface NeededRight {
@@ -58,7 +58,7 @@ export async function judgeDefinition(
   const assignment = assignmentOf(present, names);
   const [needs, unchecked]: [NeededRight[], string[]] = [[], []];
   const keys = kind.instances.summaries().map(({ key }) => key);
-  await inPages(keys, 3, kind, async (key) => {
+  await forEachInstance(keys, 3, kind, async (key) => {
     const packed = kind.instances.packed(key);
     if (packed === undefined) return;
     const instance = known.has(packed) ? undefined : kind.instances.get(key);

@@ -173,7 +173,7 @@ export function describeActionChanges({ parent, rendered }: PassContext): readon
 }
 
 /** The hooks and actions that a revision changes although no release runs them, so that their faults show only when they are needed. */
-export function describeUnrun(
+export function describeUnrunHooks(
   plan: PassPlan,
   running: readonly HookPreview[],
   context: PassContext,

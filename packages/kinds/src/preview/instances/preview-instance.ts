@@ -21,7 +21,7 @@ import {
   describeActionChanges,
   describeChildren,
   describeCosts,
-  describeUnrun,
+  describeUnrunHooks,
   maskNames,
   type PlannedConsequence,
 } from "./describe-plan.ts";
@@ -106,7 +106,7 @@ async function preview(
   ];
   const [actions, allHooks] = [describeActionChanges(context), [...hooks, ...nested.hooks]];
   const isRevision = above !== undefined || stored === undefined;
-  const unrun = isRevision ? [...describeUnrun(plan, hooks, context), ...nested.unrun] : [];
+  const unrun = isRevision ? [...describeUnrunHooks(plan, hooks, context), ...nested.unrun] : [];
   const { isReady } = rolloutInstanceOf(parent.object);
   const changes = [...own, ...nested.changes];
   const requests = sumRequests([...(await findResourceRequests(plan, context)), ...nested.requests]);

@@ -49,7 +49,7 @@ export async function previewInstances(
   let done = 0;
   let [open, sinceMs]: [readonly string[], number | undefined] = [keys, undefined];
   for (let pauseMs = 500; ; pauseMs = Math.min(pauseMs * 2, 5_000)) {
-    await inPages(open, concurrency, kind, async (key) => {
+    await forEachInstance(open, concurrency, kind, async (key) => {
       if (isObsolete()) return;
       await options.giveWay?.();
       const cached = kind.instances.get(key);
@@ -81,7 +81,7 @@ const pageSize = 150;
  * Runs `work` for each instance. Where the children are not watched, this lists those of one page of instances at a
  * time, so that memory stays flat.
  */
-export async function inPages(
+export async function forEachInstance(
   keys: readonly string[],
   concurrency: number,
   kind: RunningKind,
