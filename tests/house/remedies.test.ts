@@ -9,8 +9,8 @@ const command = /kubectl (?:annotate|delete|scale|rollout|patch|label) |slipway 
 const others = [
   "cli/src/kinds/adopt-command.ts",
   "cli/src/kinds/set-of-kind.ts",
-  "kinds/src/preview/definitions/preview-kind.ts",
   "kinds/src/definition/protection-policy.ts",
+  "kinds/src/preview/definitions/preview-kind.ts",
 ];
 
 test("the commands in the messages of kinds and sets come from the table of remedies, whose rows are each followed by a test", () => {
