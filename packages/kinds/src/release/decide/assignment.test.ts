@@ -18,14 +18,11 @@ test("resume excuses only those that have stopped the rollout", () => {
 });
 
 test.for([
-  [["a/x", "a/y fresh"], ["new"]],
-  [
-    ["a/x new", "a/y bad"],
-    ["bad", "new"],
-  ],
-  [["bank/x bad Changed"], ["bad", "new"]],
-  [["bank/x bad", "a/x bad paused"], ["new"]],
-] as const)("with %j, an undo withdraws %j", ([instances, withdrawn]) => {
+  { instances: ["a/x", "a/y fresh"], withdrawn: ["new"] },
+  { instances: ["a/x new", "a/y bad"], withdrawn: ["bad", "new"] },
+  { instances: ["bank/x bad Changed"], withdrawn: ["bad", "new"] },
+  { instances: ["bank/x bad", "a/x bad paused"], withdrawn: ["new"] },
+] as const)("with $instances, an undo withdraws $withdrawn", ({ instances, withdrawn }) => {
   expect(withdrawnAfterUndo(definitionOf({ settings: { hold: ["bank"] } }), instances.map(instance))).toEqual(
     withdrawn,
   );
@@ -48,24 +45,24 @@ test("resuming ends a stop", () => {
 });
 
 test.for([
-  ["is in the wave", "old", { rollout: first }, "new"],
-  ["waits for its wave", "old", { rollout: second }, "old"],
-  ["is ordered into a stopped wave", "", { rollout: { ...first, stopped } }, "old"],
-  ["is new", "", {}, "old"],
-  ["was skipped", "new", { rollout: { skipped: ["a/x"] } }, "old"],
-  ["runs a withdrawn revision", "new", { rollout: first, withdrawn: "new" }, "old"],
-] as const)("the revision of an instance that %s", ([, revision, stored, wanted]) => {
+  { title: "is in the wave", revision: "old", stored: { rollout: first }, wanted: "new" },
+  { title: "waits for its wave", revision: "old", stored: { rollout: second }, wanted: "old" },
+  { title: "is ordered into a stopped wave", revision: "", stored: { rollout: { ...first, stopped } }, wanted: "old" },
+  { title: "is new", revision: "", stored: {}, wanted: "old" },
+  { title: "was skipped", revision: "new", stored: { rollout: { skipped: ["a/x"] } }, wanted: "old" },
+  { title: "runs a withdrawn revision", revision: "new", stored: { rollout: first, withdrawn: "new" }, wanted: "old" },
+] as const)("the revision of an instance that $title", ({ revision, stored, wanted }) => {
   const object = { apiVersion: "a/v1", kind: "App", metadata: { namespace: "a", name: "x" }, status: { revision } };
   expect(revisionFor(object, assignmentOf(definitionOf(stored), ["old", "new"]), ["old", "new"])).toBe(wanted);
 });
 
 test.for([
-  [{}, { isActive: true, isReady: true }],
-  [{ generation: 2 }, { isReady: false }],
-  [{ annotations: { "slipway/paused": "true" } }, { isActive: false }],
-  [{ annotations: { "slipway/paused": "false" } }, { isActive: true }],
-  [{ deletionTimestamp: "2030-01-01T00:00:00Z" }, { isActive: false }],
-] as const)("an instance with %j counts as %j", ([metadata, wanted]) => {
+  { metadata: {}, wanted: { isActive: true, isReady: true } },
+  { metadata: { generation: 2 }, wanted: { isReady: false } },
+  { metadata: { annotations: { "slipway/paused": "true" } }, wanted: { isActive: false } },
+  { metadata: { annotations: { "slipway/paused": "false" } }, wanted: { isActive: true } },
+  { metadata: { deletionTimestamp: "2030-01-01T00:00:00Z" }, wanted: { isActive: false } },
+] as const)("an instance with $metadata counts as $wanted", ({ metadata, wanted }) => {
   const status = { conditions: [{ type: "Ready", status: "True", observedGeneration: 1 }] };
   expect(
     rolloutInstanceOf({ apiVersion: "a/v1", kind: "App", metadata: { generation: 1, ...metadata }, status }),
@@ -73,12 +70,12 @@ test.for([
 });
 
 test.for([
-  ["RolloutStopped", { rollout: { stopped } }, "stalled"],
-  ["RolloutStopped", {}, "unseen"],
-  ["Withdrawn", { withdrawn: "new" }, "stalled"],
-  ["Withdrawn", {}, "unseen"],
-  ["NotOwned", { generation: 2 }, "unseen"],
-] as const)("a reported %s with %j is %s", ([reason, stored, state]) => {
+  { reason: "RolloutStopped", stored: { rollout: { stopped } }, state: "stalled" },
+  { reason: "RolloutStopped", stored: {}, state: "unseen" },
+  { reason: "Withdrawn", stored: { withdrawn: "new" }, state: "stalled" },
+  { reason: "Withdrawn", stored: {}, state: "unseen" },
+  { reason: "NotOwned", stored: { generation: 2 }, state: "unseen" },
+] as const)("a reported $reason with $stored is $state", ({ reason, stored, state }) => {
   const conditions = [
     { type: "Ready", status: "False", reason, observedGeneration: 1 },
     { type: "Stalled", status: "True", reason },
@@ -87,13 +84,16 @@ test.for([
 });
 
 test.for([
-  [["a/x", "a/y waiting"], [], true],
-  [["a/x waiting", "a/y new"], ["a/x", "a/y"], false],
-  [["a/x", "a/y bad"], ["a/y"], false],
-  [["a/x", "a/y stalled Recovering"], ["a/y"], true],
-  [["a/x stalled", "a/y new paused"], ["a/x"], true],
-] as const)("after an undo that a/x was part of, %j leaves %j pending", ([instances, pending, hasEnded]) => {
-  expect(
-    returnProgressOf({ stable: "old", withdrawn: ["bad", "new"] }, instances.map(instance), new Set(["a/x"])),
-  ).toMatchObject({ pending, hasEnded });
-});
+  { instances: ["a/x", "a/y waiting"], pending: [], hasEnded: true },
+  { instances: ["a/x waiting", "a/y new"], pending: ["a/x", "a/y"], hasEnded: false },
+  { instances: ["a/x", "a/y bad"], pending: ["a/y"], hasEnded: false },
+  { instances: ["a/x", "a/y stalled Recovering"], pending: ["a/y"], hasEnded: true },
+  { instances: ["a/x stalled", "a/y new paused"], pending: ["a/x"], hasEnded: true },
+] as const)(
+  "after an undo that a/x was part of, $instances leaves $pending pending",
+  ({ instances, pending, hasEnded }) => {
+    expect(
+      returnProgressOf({ stable: "old", withdrawn: ["bad", "new"] }, instances.map(instance), new Set(["a/x"])),
+    ).toMatchObject({ pending, hasEnded });
+  },
+);

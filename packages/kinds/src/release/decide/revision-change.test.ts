@@ -20,42 +20,73 @@ function statusOf(text: string) {
 }
 
 test.for([
-  ["a first pass", "", "old down", undefined],
-  ["an instance that has never moved", "old edited", "old", undefined],
-  ["other children", "old", "new rewritten", "Changed"],
-  ["the same children", "old Changed", "new", "Unchanged"],
-  ["the same children, which are no longer ready", "old", "new down", "Changed"],
-  ["the same children as an abandoned revision", "bad Changed", "new", "Changed"],
-  ["trouble under the stable revision", "old down Changed", "new down", "WasNotReady"],
-  ["trouble under a superseded revision", "older down Changed", "new down", "WasNotReady"],
-  ["a later failure", "new Changed", "new down", "Changed"],
-  ["an edit", "new edited Changed", "new down", "Edited"],
-  ["an edit after a restore", "new edited", "new down", "Edited"],
-  ["an edit of an instance that is down", "new down edited Changed", "new down", "Changed"],
-  ["a fix", "bad down Changed", "new down", "Recovering"],
-  ["a fix after a restore", "bad down", "new down", "Recovering"],
-  ["a second fix", "bad down Recovering", "new down", "Recovering"],
-  ["a fix that works at once", "bad down Changed", "new", "Changed"],
-  ["a fix of what an edit has broken", "bad down Edited", "new down", "WasNotReady"],
-  ["a fix of an instance that was not changed", "bad down Unchanged", "new down", "WasNotReady"],
-  ["an undo", "undone down Changed", "old down", "Recovering"],
-  ["an undo of the revision that it was created with", "undone down", "old down", "WasNotReady"],
-  ["a fix after an undo", "old down Recovering", "new down", "Recovering"],
-  ["a recovery", "new down Recovering", "new", "Changed"],
-  ["an instance that an earlier rollout has excused", "old down Recovering lapsed", "new down", "WasNotReady"],
-] as const)("%s: from %j to %j is %s", ([, before, after, state]) => {
+  { title: "a first pass", before: "", after: "old down", state: undefined },
+  { title: "an instance that has never moved", before: "old edited", after: "old", state: undefined },
+  { title: "other children", before: "old", after: "new rewritten", state: "Changed" },
+  { title: "the same children", before: "old Changed", after: "new", state: "Unchanged" },
+  { title: "the same children, which are no longer ready", before: "old", after: "new down", state: "Changed" },
+  { title: "the same children as an abandoned revision", before: "bad Changed", after: "new", state: "Changed" },
+  { title: "trouble under the stable revision", before: "old down Changed", after: "new down", state: "WasNotReady" },
+  {
+    title: "trouble under a superseded revision",
+    before: "older down Changed",
+    after: "new down",
+    state: "WasNotReady",
+  },
+  { title: "a later failure", before: "new Changed", after: "new down", state: "Changed" },
+  { title: "an edit", before: "new edited Changed", after: "new down", state: "Edited" },
+  { title: "an edit after a restore", before: "new edited", after: "new down", state: "Edited" },
+  {
+    title: "an edit of an instance that is down",
+    before: "new down edited Changed",
+    after: "new down",
+    state: "Changed",
+  },
+  { title: "a fix", before: "bad down Changed", after: "new down", state: "Recovering" },
+  { title: "a fix after a restore", before: "bad down", after: "new down", state: "Recovering" },
+  { title: "a second fix", before: "bad down Recovering", after: "new down", state: "Recovering" },
+  { title: "a fix that works at once", before: "bad down Changed", after: "new", state: "Changed" },
+  { title: "a fix of what an edit has broken", before: "bad down Edited", after: "new down", state: "WasNotReady" },
+  {
+    title: "a fix of an instance that was not changed",
+    before: "bad down Unchanged",
+    after: "new down",
+    state: "WasNotReady",
+  },
+  { title: "an undo", before: "undone down Changed", after: "old down", state: "Recovering" },
+  {
+    title: "an undo of the revision that it was created with",
+    before: "undone down",
+    after: "old down",
+    state: "WasNotReady",
+  },
+  { title: "a fix after an undo", before: "old down Recovering", after: "new down", state: "Recovering" },
+  { title: "a recovery", before: "new down Recovering", after: "new", state: "Changed" },
+  {
+    title: "an instance that an earlier rollout has excused",
+    before: "old down Recovering lapsed",
+    after: "new down",
+    state: "WasNotReady",
+  },
+] as const)("$title: from $before to $after is $state", ({ before, after, state }) => {
   const instance = { apiVersion: "a/v1", kind: "App", metadata: { generation: 2 }, status: statusOf(before) };
   expect(revisionChangeAfter(instance, statusOf(after), definition as never)?.state).toBe(state);
 });
 
 test.for([
-  ["scaling", "new Changed", "a", ["scale"], "Changed"],
-  ["scaling that leaves no manager", "new Changed", "a", [], "Changed"],
-  ["scaling after a restore", "new", "a", ["scale"], "Changed"],
-  ["scaling after an edit", "new Edited", "a", ["scale"], "Edited"],
-  ["scaling together with an edit", "new Changed", "b", ["scale"], "Edited"],
-  ["an edit of the replicas", "new Changed", "a", [""], "Edited"],
-] as const)("the state after %s", ([, before, image, subresources, state]) => {
+  { title: "scaling", before: "new Changed", image: "a", subresources: ["scale"], state: "Changed" },
+  { title: "scaling that leaves no manager", before: "new Changed", image: "a", subresources: [], state: "Changed" },
+  { title: "scaling after a restore", before: "new", image: "a", subresources: ["scale"], state: "Changed" },
+  { title: "scaling after an edit", before: "new Edited", image: "a", subresources: ["scale"], state: "Edited" },
+  {
+    title: "scaling together with an edit",
+    before: "new Changed",
+    image: "b",
+    subresources: ["scale"],
+    state: "Edited",
+  },
+  { title: "an edit of the replicas", before: "new Changed", image: "a", subresources: [""], state: "Edited" },
+] as const)("the state after $title", ({ before, image, subresources, state }) => {
   const scalable = { ...definition, spec: { scale: { specReplicasPath: ".spec.web.replicas" } } } as never;
   const status = statusOf(before);
   const ready = { metadata: { generation: 2 }, spec: { web: { replicas: 1, image: "a" } }, status };

@@ -58,72 +58,167 @@ const watched = (seconds: number) => ({
 });
 
 test.for([
-  ["a proof widens", "a/1 new, a/2, a/3", after("a/1"), "a/2,a/3"],
-  ["a deleted canary does not", "a/2, a/3", after("a/1"), "a/2"],
-  ["nor a paused one", "a/1 new paused, a/2, a/3", after("a/1"), "a/2"],
-  ["nor a held one", "held/1 new down, a/2, a/3", after("held/1"), "a/2"],
-  ["nor an unchanged one", "a/1 new Unchanged, a/2, a/3", after("a/1"), "a/2"],
-  ["nor a later wave that was deleted", "a/1 new, a/4, a/5", after("a/2", "a/3"), "a/4"],
-  ["without a change, waves widen", "a/1 new Unchanged, a/2 same, a/3 same", after("a/1"), "a/2,a/3"],
-  ["an edit does not clear the canary", "a/1 new down Edited, a/2", after("a/1"), "holds"],
-  ["the only instance is deleted", "", after("a/1"), "stops"],
-  ["the only changed one was deleted", "a/2 new Unchanged", { ...after("a/2"), lost: ["a/1"] }, "stops"],
-  ["that is resumed", "", { lost: ["a/1"], excused: ["a/1"] }, "stable"],
-  ["the canary comes back", "a/1 new", { stopped: { lacksProof: true } }, "stable"],
-  ["it is owed to a held instance", "held/1", {}, "Proof"],
-  ["it would not change that", "held/1 same", {}, "stable"],
-  ["it was tried on one that stays down", "a/1 new down WasNotReady", {}, "Proof"],
-  ["it changes nobody who can be rendered", "a/1 new down WasNotReady throws, a/2 new Unchanged", {}, "stable"],
-  ["that one is deleted", "", tried(false), "Proof"],
-  ["a newcomer takes its place", "a/1 new down WasNotReady, a/2", tried(false), "a/2"],
-  ["unless it was just starting", "a/1 new down WasNotReady, a/2", tried(true), "Proof"],
-  ["which holds up no fix", "a/1 new down WasNotReady, a/2, a/3 down stalled", tried(true), "a/3"],
-  ["and ends with resume", "a/1 new down WasNotReady, a/2", { ...tried(true), excused: ["a/1"] }, "a/2"],
-  ["instances are starting", "a/1 starting, a/2 starting", {}, "Settling"],
-  ["instances are down", "a/1 down, a/2 down", {}, "a/1"],
-] as const)("evidence: %s", ([, instances, status, expected]) => {
+  { title: "a proof widens", instances: "a/1 new, a/2, a/3", status: after("a/1"), expected: "a/2,a/3" },
+  { title: "a deleted canary does not", instances: "a/2, a/3", status: after("a/1"), expected: "a/2" },
+  { title: "nor a paused one", instances: "a/1 new paused, a/2, a/3", status: after("a/1"), expected: "a/2" },
+  { title: "nor a held one", instances: "held/1 new down, a/2, a/3", status: after("held/1"), expected: "a/2" },
+  { title: "nor an unchanged one", instances: "a/1 new Unchanged, a/2, a/3", status: after("a/1"), expected: "a/2" },
+  {
+    title: "nor a later wave that was deleted",
+    instances: "a/1 new, a/4, a/5",
+    status: after("a/2", "a/3"),
+    expected: "a/4",
+  },
+  {
+    title: "without a change, waves widen",
+    instances: "a/1 new Unchanged, a/2 same, a/3 same",
+    status: after("a/1"),
+    expected: "a/2,a/3",
+  },
+  {
+    title: "an edit does not clear the canary",
+    instances: "a/1 new down Edited, a/2",
+    status: after("a/1"),
+    expected: "holds",
+  },
+  { title: "the only instance is deleted", instances: "", status: after("a/1"), expected: "stops" },
+  {
+    title: "the only changed one was deleted",
+    instances: "a/2 new Unchanged",
+    status: { ...after("a/2"), lost: ["a/1"] },
+    expected: "stops",
+  },
+  { title: "that is resumed", instances: "", status: { lost: ["a/1"], excused: ["a/1"] }, expected: "stable" },
+  {
+    title: "the canary comes back",
+    instances: "a/1 new",
+    status: { stopped: { lacksProof: true } },
+    expected: "stable",
+  },
+  { title: "it is owed to a held instance", instances: "held/1", status: {}, expected: "Proof" },
+  { title: "it would not change that", instances: "held/1 same", status: {}, expected: "stable" },
+  {
+    title: "it was tried on one that stays down",
+    instances: "a/1 new down WasNotReady",
+    status: {},
+    expected: "Proof",
+  },
+  {
+    title: "it changes nobody who can be rendered",
+    instances: "a/1 new down WasNotReady throws, a/2 new Unchanged",
+    status: {},
+    expected: "stable",
+  },
+  { title: "that one is deleted", instances: "", status: tried(false), expected: "Proof" },
+  {
+    title: "a newcomer takes its place",
+    instances: "a/1 new down WasNotReady, a/2",
+    status: tried(false),
+    expected: "a/2",
+  },
+  {
+    title: "unless it was just starting",
+    instances: "a/1 new down WasNotReady, a/2",
+    status: tried(true),
+    expected: "Proof",
+  },
+  {
+    title: "which holds up no fix",
+    instances: "a/1 new down WasNotReady, a/2, a/3 down stalled",
+    status: tried(true),
+    expected: "a/3",
+  },
+  {
+    title: "and ends with resume",
+    instances: "a/1 new down WasNotReady, a/2",
+    status: { ...tried(true), excused: ["a/1"] },
+    expected: "a/2",
+  },
+  { title: "instances are starting", instances: "a/1 starting, a/2 starting", status: {}, expected: "Settling" },
+  { title: "instances are down", instances: "a/1 down, a/2 down", status: {}, expected: "a/1" },
+] as const)("evidence: $title", ({ instances, status, expected }) => {
   expect(next(given(instances, status, { hold: ["held"] }))).toBe(expected);
 });
 
 test.for([
-  ["an empty stage is passed over", "b/1, c/1", {}, "b/1"],
-  ["a stage is watched", "a/1 new, b/1", watched(59), "Wait"],
-  ["the next begins with one", "a/1 new, b/1, b/2", { ...after("a/1"), ...watched(60) }, "b/1"],
-  ["a failure in that time holds", "a/1 new down, b/1", watched(60), "holds"],
-  ["an edit does not end that time", "a/1 new down Edited, b/1, c/1 new", watched(1), "holds"],
-  ["a stage needs approval", "b/1 new, c/1", {}, "Approval"],
-  ["it has it", "b/1 new, c/1", { approved: ["*"] }, "c/1"],
-  ["--now skips waits and windows", "a/1 new, b-odd/1", { isHurried: true }, "b-odd/1"],
-  ["but no approval", "c/1", { isHurried: true }, "Approval"],
-  ["an unproved stage waits for its window", "a-shut/1, b/1", {}, "Window"],
-  ["an unreadable window holds", "a-odd/1", {}, "Window"],
-  ["a proved stage does not", "b-shut/1, b/1 new, c/1", { approved: ["*"] }, "c/1"],
-  ["nor do new instances", "b-shut/1, b/1 new", {}, "Window, stable"],
-  ["an instance counts after its window", "b-shut/1 new down, b/1", {}, "holds"],
-  ["a fix passes every gate", "a/1, c-shut/1 bad down", { paused: "bad" }, "c-shut/1"],
-  ["but no approval while its instance may only be restarting", "a/1, c/1 bad starting", {}, "Settling"],
-  ["nor a window", "a/1, b-shut/1 bad starting", {}, "Settling"],
-  ["unless that has stalled", "a/1, c/1 bad starting stalled", {}, "c/1"],
-  ["or needs none", "a/1, b/1 bad starting", {}, "b/1"],
-  ["a stalled instance passes its window", "a-shut/1 down stalled", {}, "a-shut/1"],
-  [
-    "a fix reaches whom the stable revision broke",
-    "a/1, c-shut/1 down",
-    { revision: "old", ...after("c-shut/1") },
-    "c-shut/1",
-  ],
-  ["a pause holds", "a/1", { paused: "new" }, "Paused"],
-  ["and is inherited", "a/1", { revision: "bad", paused: "bad" }, "Paused"],
-  ["an approval is not", "c/1", { revision: "bad", approved: ["*"] }, "Approval"],
-] as const)("stages: %s", ([, instances, status, expected]) => {
+  { title: "an empty stage is passed over", instances: "b/1, c/1", status: {}, expected: "b/1" },
+  { title: "a stage is watched", instances: "a/1 new, b/1", status: watched(59), expected: "Wait" },
+  {
+    title: "the next begins with one",
+    instances: "a/1 new, b/1, b/2",
+    status: { ...after("a/1"), ...watched(60) },
+    expected: "b/1",
+  },
+  { title: "a failure in that time holds", instances: "a/1 new down, b/1", status: watched(60), expected: "holds" },
+  {
+    title: "an edit does not end that time",
+    instances: "a/1 new down Edited, b/1, c/1 new",
+    status: watched(1),
+    expected: "holds",
+  },
+  { title: "a stage needs approval", instances: "b/1 new, c/1", status: {}, expected: "Approval" },
+  { title: "it has it", instances: "b/1 new, c/1", status: { approved: ["*"] }, expected: "c/1" },
+  {
+    title: "--now skips waits and windows",
+    instances: "a/1 new, b-odd/1",
+    status: { isHurried: true },
+    expected: "b-odd/1",
+  },
+  { title: "but no approval", instances: "c/1", status: { isHurried: true }, expected: "Approval" },
+  { title: "an unproved stage waits for its window", instances: "a-shut/1, b/1", status: {}, expected: "Window" },
+  { title: "an unreadable window holds", instances: "a-odd/1", status: {}, expected: "Window" },
+  {
+    title: "a proved stage does not",
+    instances: "b-shut/1, b/1 new, c/1",
+    status: { approved: ["*"] },
+    expected: "c/1",
+  },
+  { title: "nor do new instances", instances: "b-shut/1, b/1 new", status: {}, expected: "Window, stable" },
+  { title: "an instance counts after its window", instances: "b-shut/1 new down, b/1", status: {}, expected: "holds" },
+  {
+    title: "a fix passes every gate",
+    instances: "a/1, c-shut/1 bad down",
+    status: { paused: "bad" },
+    expected: "c-shut/1",
+  },
+  {
+    title: "but no approval while its instance may only be restarting",
+    instances: "a/1, c/1 bad starting",
+    status: {},
+    expected: "Settling",
+  },
+  { title: "nor a window", instances: "a/1, b-shut/1 bad starting", status: {}, expected: "Settling" },
+  { title: "unless that has stalled", instances: "a/1, c/1 bad starting stalled", status: {}, expected: "c/1" },
+  { title: "or needs none", instances: "a/1, b/1 bad starting", status: {}, expected: "b/1" },
+  {
+    title: "a stalled instance passes its window",
+    instances: "a-shut/1 down stalled",
+    status: {},
+    expected: "a-shut/1",
+  },
+  {
+    title: "a fix reaches whom the stable revision broke",
+    instances: "a/1, c-shut/1 down",
+    status: { revision: "old", ...after("c-shut/1") },
+    expected: "c-shut/1",
+  },
+  { title: "a pause holds", instances: "a/1", status: { paused: "new" }, expected: "Paused" },
+  { title: "and is inherited", instances: "a/1", status: { revision: "bad", paused: "bad" }, expected: "Paused" },
+  { title: "an approval is not", instances: "c/1", status: { revision: "bad", approved: ["*"] }, expected: "Approval" },
+] as const)("stages: $title", ({ instances, status, expected }) => {
   expect(next(given(instances, status))).toBe(expected);
 });
 
 test.for([
-  ["earlier waves still count", "b/1 new down, b/2", after(), "holds"],
-  ["a window begins with one", "b/1 new, b/2, b/3", after(), "b/2"],
-  ["publishing it again is an undo", "c-shut/1 bad", { revision: "bad" }, "c-shut/1"],
-] as const)("once the revision is stable, %s", ([, instances, status, expected]) => {
+  { title: "earlier waves still count", instances: "b/1 new down, b/2", status: after(), expected: "holds" },
+  { title: "a window begins with one", instances: "b/1 new, b/2, b/3", status: after(), expected: "b/2" },
+  {
+    title: "publishing it again is an undo",
+    instances: "c-shut/1 bad",
+    status: { revision: "bad" },
+    expected: "c-shut/1",
+  },
+] as const)("once the revision is stable, $title", ({ instances, status, expected }) => {
   expect(next(given(instances, status, { stages }, ["old", "new"]))).toBe(expected);
 });
 
@@ -134,10 +229,10 @@ test("a canary that returns to a passed stage has to stay ready", () => {
 });
 
 test.for([
-  ["a/1 new, c/1", "at once, which also counts as an approval:"],
-  ["a-shut/1, c/1", "at once, which also counts as an approval:"],
-  ["a/1 new, b/1", "at once:"],
-] as const)("the advice to go on at once says whether it approves: %s", ([instances, expected]) => {
+  { instances: "a/1 new, c/1", expected: "at once, which also counts as an approval:" },
+  { instances: "a-shut/1, c/1", expected: "at once, which also counts as an approval:" },
+  { instances: "a/1 new, b/1", expected: "at once:" },
+] as const)("the advice to go on at once says whether it approves: $instances", ({ instances, expected }) => {
   expect(write(given(instances)).status.gate?.message).toContain(expected);
 });
 
@@ -178,13 +273,13 @@ test("an instance says when it is due", () => {
 });
 
 test.for([
-  ["paused", "a/1 paused, b/1", 1],
-  ["down", "a/1 down, b/1", 1],
-  ["left unchanged", "a/1 same, b/1", 1],
-  ["able to prove it", "a/1 paused, a/2, b/1", 0],
-  ["absent", "b/1", 0],
-  ["followed by no stage that it changes", "a/1 paused, b/1 same", 0],
-] as const)("the plan warns of a stage that proves nothing: its instances are %s", ([, instances, warnings]) => {
+  { title: "paused", instances: "a/1 paused, b/1", warnings: 1 },
+  { title: "down", instances: "a/1 down, b/1", warnings: 1 },
+  { title: "left unchanged", instances: "a/1 same, b/1", warnings: 1 },
+  { title: "able to prove it", instances: "a/1 paused, a/2, b/1", warnings: 0 },
+  { title: "absent", instances: "b/1", warnings: 0 },
+  { title: "followed by no stage that it changes", instances: "a/1 paused, b/1 same", warnings: 0 },
+] as const)("the plan warns of a stage that proves nothing: its instances are $title", ({ instances, warnings }) => {
   const { kind, scheduled } = write(given(instances));
   expect(findUnprovable(kind, scheduled)).toEqual(Array(warnings).fill(expect.stringContaining("stage 1")));
 });

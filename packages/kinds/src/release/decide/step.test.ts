@@ -17,22 +17,64 @@ describe("minReadySeconds", () => {
   const settings = { minReadySeconds: 60 };
   const since = (seconds: number) => ({ ...first, readySince: at(seconds) });
   test.for([
-    ["begins when the wave is seen ready", ["a/x new", "a/y"], first, {}, since(1000), 60_000],
-    ["goes on from the stored time", ["a/x new", "a/y"], since(960), {}, since(960), 20_000],
-    ["ends with the next wave", ["a/x new", "a/y"], since(940), {}, second, undefined],
-    ["holds for the last wave too", ["a/x new"], since(960), {}, since(960), 20_000],
-    ["ends the last wave", ["a/x new"], since(940), {}, {}, undefined],
-    ["is forgotten while the wave is not ready", ["a/x new waiting", "a/y"], since(900), {}, first, undefined],
-    [
-      "begins anew after an unseen lapse",
-      ["a/x new", "a/y"],
-      since(900),
-      { readySinceMs: 990_000 },
-      since(990),
-      50_000,
-    ],
-    ["waits for a new leader's first look", ["a/x new"], since(900), { informedMs: 1_003_000 }, since(900), 3_000],
-  ] as const)("%s", ([, texts, rollout, times, status, delayMs]) => {
+    {
+      title: "begins when the wave is seen ready",
+      texts: ["a/x new", "a/y"],
+      rollout: first,
+      times: {},
+      status: since(1000),
+      delayMs: 60_000,
+    },
+    {
+      title: "goes on from the stored time",
+      texts: ["a/x new", "a/y"],
+      rollout: since(960),
+      times: {},
+      status: since(960),
+      delayMs: 20_000,
+    },
+    {
+      title: "ends with the next wave",
+      texts: ["a/x new", "a/y"],
+      rollout: since(940),
+      times: {},
+      status: second,
+      delayMs: undefined,
+    },
+    {
+      title: "holds for the last wave too",
+      texts: ["a/x new"],
+      rollout: since(960),
+      times: {},
+      status: since(960),
+      delayMs: 20_000,
+    },
+    { title: "ends the last wave", texts: ["a/x new"], rollout: since(940), times: {}, status: {}, delayMs: undefined },
+    {
+      title: "is forgotten while the wave is not ready",
+      texts: ["a/x new waiting", "a/y"],
+      rollout: since(900),
+      times: {},
+      status: first,
+      delayMs: undefined,
+    },
+    {
+      title: "begins anew after an unseen lapse",
+      texts: ["a/x new", "a/y"],
+      rollout: since(900),
+      times: { readySinceMs: 990_000 },
+      status: since(990),
+      delayMs: 50_000,
+    },
+    {
+      title: "waits for a new leader's first look",
+      texts: ["a/x new"],
+      rollout: since(900),
+      times: { informedMs: 1_003_000 },
+      status: since(900),
+      delayMs: 3_000,
+    },
+  ] as const)("$title", ({ texts, rollout, times, status, delayMs }) => {
     const instances = texts.map((text) => ({ ...instance(text), ...times }));
     const clock = { nowMs: 1_000_000, informedMs: 0, ...times };
     const write = decide({ definition: definitionOf({ rollout, settings }), instances }, clock);
@@ -46,62 +88,134 @@ function progressOf({ revision: _, release: __, ...progress }: Record<string, un
 }
 
 test.for([
-  ["no instances", [], {}, "complete", {}],
-  ["a new revision", ["a/x", "a/y new", "a/z fresh"], {}, "check a/x,a/z", {}],
-  [
-    "the rollout of another revision",
-    ["a/x"],
-    { rollout: { ...first, revision: "old" } },
-    "check a/x",
-    { interrupted: ["a/x"] },
-  ],
-  ["only paused instances lag", ["a/x new", "a/y paused"], { rollout: first }, "complete", {}],
-  ["only held instances lag", ["a/x new", "bank/x"], { settings: { hold: ["bank"] } }, "complete", {}],
-  ["a passed check", ["a/y", "a/x"], { rollout: { isChecked: true } }, "move", first],
-  ["a wave that has not moved", ["a/x", "a/y"], { rollout: first }, "wait", first],
-  ["a last wave that is not ready", ["a/x new waiting"], { rollout: first }, "wait", first],
-  ["a wave that is ready", ["a/x new", "a/y"], { rollout: first }, "move", second],
-  ["a wave that was paused", ["a/x paused", "a/y"], { rollout: first }, "move", { ...second, lost: ["a/x"] }],
-  ["a wave that stalls", ["a/x new stalled", "a/y"], { rollout: first }, "stop", { ...first, down: ["a/x"], stopped }],
-  [
-    "a wave that was broken before",
-    ["a/w new", "a/x new stalled WasNotReady"],
-    { rollout: { ...first, isWatched: false } },
-    "complete",
-    {},
-  ],
-  [
-    "a stop, even after an edit",
-    ["a/x new"],
-    { rollout: { ...first, stopped }, generation: 2 },
-    "wait",
-    { ...first, stopped },
-  ],
-  [
-    "a restore's stop before the check, after an edit",
-    ["a/x"],
-    { rollout: { stopped }, generation: 2 },
-    "wait",
-    { stopped },
-  ],
-  ["a rejection", ["a/x"], { rollout: { stopped: rejected } }, "wait", { stopped: rejected }],
-  ["a rejection, after an edit", ["a/x"], { rollout: { stopped: rejected }, generation: 2 }, "check a/x", {}],
-  [
-    "a skipped instance that returns",
-    ["a/x new"],
-    { rollout: { skipped: ["a/x"] } },
-    "wait",
-    { skipped: ["a/x"], wave: [] },
-  ],
-  [
-    "a skipped instance that is back",
-    ["a/x"],
-    { rollout: { isChecked: true, skipped: ["a/x"] } },
-    "complete",
-    { skipped: ["a/x"] },
-  ],
-  ["an undo", ["a/x new", "a/y"], { rollout: { ...first, stopped }, withdrawn: "new" }, "complete", {}],
-] as const)("the next step after %s", ([, instances, stored, action, progress]) => {
+  { title: "no instances", instances: [], stored: {}, action: "complete", progress: {} },
+  {
+    title: "a new revision",
+    instances: ["a/x", "a/y new", "a/z fresh"],
+    stored: {},
+    action: "check a/x,a/z",
+    progress: {},
+  },
+  {
+    title: "the rollout of another revision",
+    instances: ["a/x"],
+    stored: { rollout: { ...first, revision: "old" } },
+    action: "check a/x",
+    progress: { interrupted: ["a/x"] },
+  },
+  {
+    title: "only paused instances lag",
+    instances: ["a/x new", "a/y paused"],
+    stored: { rollout: first },
+    action: "complete",
+    progress: {},
+  },
+  {
+    title: "only held instances lag",
+    instances: ["a/x new", "bank/x"],
+    stored: { settings: { hold: ["bank"] } },
+    action: "complete",
+    progress: {},
+  },
+  {
+    title: "a passed check",
+    instances: ["a/y", "a/x"],
+    stored: { rollout: { isChecked: true } },
+    action: "move",
+    progress: first,
+  },
+  {
+    title: "a wave that has not moved",
+    instances: ["a/x", "a/y"],
+    stored: { rollout: first },
+    action: "wait",
+    progress: first,
+  },
+  {
+    title: "a last wave that is not ready",
+    instances: ["a/x new waiting"],
+    stored: { rollout: first },
+    action: "wait",
+    progress: first,
+  },
+  {
+    title: "a wave that is ready",
+    instances: ["a/x new", "a/y"],
+    stored: { rollout: first },
+    action: "move",
+    progress: second,
+  },
+  {
+    title: "a wave that was paused",
+    instances: ["a/x paused", "a/y"],
+    stored: { rollout: first },
+    action: "move",
+    progress: { ...second, lost: ["a/x"] },
+  },
+  {
+    title: "a wave that stalls",
+    instances: ["a/x new stalled", "a/y"],
+    stored: { rollout: first },
+    action: "stop",
+    progress: { ...first, down: ["a/x"], stopped },
+  },
+  {
+    title: "a wave that was broken before",
+    instances: ["a/w new", "a/x new stalled WasNotReady"],
+    stored: { rollout: { ...first, isWatched: false } },
+    action: "complete",
+    progress: {},
+  },
+  {
+    title: "a stop, even after an edit",
+    instances: ["a/x new"],
+    stored: { rollout: { ...first, stopped }, generation: 2 },
+    action: "wait",
+    progress: { ...first, stopped },
+  },
+  {
+    title: "a restore's stop before the check, after an edit",
+    instances: ["a/x"],
+    stored: { rollout: { stopped }, generation: 2 },
+    action: "wait",
+    progress: { stopped },
+  },
+  {
+    title: "a rejection",
+    instances: ["a/x"],
+    stored: { rollout: { stopped: rejected } },
+    action: "wait",
+    progress: { stopped: rejected },
+  },
+  {
+    title: "a rejection, after an edit",
+    instances: ["a/x"],
+    stored: { rollout: { stopped: rejected }, generation: 2 },
+    action: "check a/x",
+    progress: {},
+  },
+  {
+    title: "a skipped instance that returns",
+    instances: ["a/x new"],
+    stored: { rollout: { skipped: ["a/x"] } },
+    action: "wait",
+    progress: { skipped: ["a/x"], wave: [] },
+  },
+  {
+    title: "a skipped instance that is back",
+    instances: ["a/x"],
+    stored: { rollout: { isChecked: true, skipped: ["a/x"] } },
+    action: "complete",
+    progress: { skipped: ["a/x"] },
+  },
+  {
+    title: "an undo",
+    instances: ["a/x new", "a/y"],
+    stored: { rollout: { ...first, stopped }, withdrawn: "new" },
+    action: "complete",
+    progress: {},
+  },
+] as const)("the next step after $title", ({ instances, stored, action, progress }) => {
   const {
     status,
     scheduled: { step },
@@ -115,26 +229,56 @@ describe("earlier waves", () => {
   const again = { completedRevisions: ["old", "new"], rollout: { ...second, restartedAt: "then" } };
   const listing = (more: object) => ({ rollout: { ...second, ...more } });
   test.for([
-    ["one is down", [down], {}, "waits"],
-    ["one has stalled, and may still recover", ["a/x new stalled Changed"], {}, "waits"],
-    ["one is down after a restore", ["a/x new waiting"], {}, "waits"],
-    ["one has recovered", ["a/x new Changed"], listing({ down: ["a/x"] }), "goes on"],
-    ["one is down beyond the deadline", [overdue], {}, "stops"],
-    ["it is excused", [overdue], listing({ excused: ["a/x"] }), "goes on"],
-    ["another is excused", [down], listing({ excused: ["a/y"] }), "waits"],
-    ["it is paused", [`${down} paused`], {}, "goes on"],
-    ["it was edited", ["a/x new stalled Edited"], {}, "goes on"],
-    ["it was edited within its wave", ["a/x new stalled Edited"], listing({ wave: ["a/x"] }), "goes on"],
-    ["it was not changed", ["a/x new stalled Unchanged"], {}, "goes on"],
-    ["it was not ready", ["a/x new stalled WasNotReady"], {}, "goes on"],
-    ["one of 99 is down", [down, ...moved(97)], {}, "waits"],
-    ["one of 100 is down", [overdue, ...moved(98)], {}, "goes on"],
-    ["a second of 199 has just gone down", [overdue, "a/w new waiting", ...moved(196)], {}, "waits"],
-    ["two of 200 are down", [overdue, "a/w new waiting", ...moved(197)], {}, "goes on"],
-    ["one of 100 has never recovered", ["a/x new waiting Recovering", ...moved(98)], {}, "waits"],
-    ["a completed revision moved it long ago", [down], again, "goes on"],
-    ["a completed revision has just moved it", [`${down} again`], again, "waits"],
-  ] as const)("%s", ([, instances, more, verdict]) => {
+    { title: "one is down", instances: [down], more: {}, verdict: "waits" },
+    {
+      title: "one has stalled, and may still recover",
+      instances: ["a/x new stalled Changed"],
+      more: {},
+      verdict: "waits",
+    },
+    { title: "one is down after a restore", instances: ["a/x new waiting"], more: {}, verdict: "waits" },
+    {
+      title: "one has recovered",
+      instances: ["a/x new Changed"],
+      more: listing({ down: ["a/x"] }),
+      verdict: "goes on",
+    },
+    { title: "one is down beyond the deadline", instances: [overdue], more: {}, verdict: "stops" },
+    { title: "it is excused", instances: [overdue], more: listing({ excused: ["a/x"] }), verdict: "goes on" },
+    { title: "another is excused", instances: [down], more: listing({ excused: ["a/y"] }), verdict: "waits" },
+    { title: "it is paused", instances: [`${down} paused`], more: {}, verdict: "goes on" },
+    { title: "it was edited", instances: ["a/x new stalled Edited"], more: {}, verdict: "goes on" },
+    {
+      title: "it was edited within its wave",
+      instances: ["a/x new stalled Edited"],
+      more: listing({ wave: ["a/x"] }),
+      verdict: "goes on",
+    },
+    { title: "it was not changed", instances: ["a/x new stalled Unchanged"], more: {}, verdict: "goes on" },
+    { title: "it was not ready", instances: ["a/x new stalled WasNotReady"], more: {}, verdict: "goes on" },
+    { title: "one of 99 is down", instances: [down, ...moved(97)], more: {}, verdict: "waits" },
+    { title: "one of 100 is down", instances: [overdue, ...moved(98)], more: {}, verdict: "goes on" },
+    {
+      title: "a second of 199 has just gone down",
+      instances: [overdue, "a/w new waiting", ...moved(196)],
+      more: {},
+      verdict: "waits",
+    },
+    {
+      title: "two of 200 are down",
+      instances: [overdue, "a/w new waiting", ...moved(197)],
+      more: {},
+      verdict: "goes on",
+    },
+    {
+      title: "one of 100 has never recovered",
+      instances: ["a/x new waiting Recovering", ...moved(98)],
+      more: {},
+      verdict: "waits",
+    },
+    { title: "a completed revision moved it long ago", instances: [down], more: again, verdict: "goes on" },
+    { title: "a completed revision has just moved it", instances: [`${down} again`], more: again, verdict: "waits" },
+  ] as const)("$title", ({ instances, more, verdict }) => {
     for (const lagging of [["a/z"], []]) {
       const write = decide(given([...instances, "a/y new", ...lagging], { rollout: second, ...more }));
       if (verdict === "goes on") {
@@ -149,10 +293,13 @@ describe("earlier waves", () => {
     }
   });
 
-  test.for([[["a/z"]], [[]]])("a new leader looks at them before it goes on to %j", ([lagging = []]) => {
-    const write = decide(given(["a/x new", "a/y new", ...lagging], { rollout: second }), { informedMs: 3_000 });
-    expect(write).toMatchObject({ status: second, delayMs: 3_000, isStable: false });
-  });
+  test.for([{ lagging: ["a/z"] }, { lagging: [] }])(
+    "a new leader looks at them before it goes on to $lagging",
+    ({ lagging }) => {
+      const write = decide(given(["a/x new", "a/y new", ...lagging], { rollout: second }), { informedMs: 3_000 });
+      expect(write).toMatchObject({ status: second, delayMs: 3_000, isStable: false });
+    },
+  );
 
   test("the status lists only some of 10,000 that are down", () => {
     const instances = moved(10_000).map((each) => `${each} waiting`);
@@ -161,13 +308,13 @@ describe("earlier waves", () => {
 });
 
 test.for([
-  ["a/z bad stalled Changed", "a/z"],
-  ["a/z bad waiting", "a/z"],
-  ["a/z stalled Recovering", "a/z"],
-  ["a/z bad stalled Edited", "a/x"],
-  ["a/z bad stalled WasNotReady", "a/x"],
-  ["a/z stalled Changed", "a/x"],
-] as const)("with %s, a fix must first work for %s", ([other, key]) => {
+  { other: "a/z bad stalled Changed", key: "a/z" },
+  { other: "a/z bad waiting", key: "a/z" },
+  { other: "a/z stalled Recovering", key: "a/z" },
+  { other: "a/z bad stalled Edited", key: "a/x" },
+  { other: "a/z bad stalled WasNotReady", key: "a/x" },
+  { other: "a/z stalled Changed", key: "a/x" },
+] as const)("with $other, a fix must first work for $key", ({ other, key }) => {
   const step = decide(given(["a/x", other], { rollout: { isChecked: true } }));
   expect(step).toMatchObject({ status: { wave: [key], isWatched: true } });
 });
@@ -175,13 +322,18 @@ test.for([
 describe("the waves that are announced are those that run", () => {
   const many = (count: number) => Array.from({ length: count }, (_, index) => `a/${index}`);
   test.for([
-    ["doubling", many(10), {}, [1, 2, 4, 3]],
-    ["maxWave", many(10), { maxWave: 3 }, [1, 2, 3, 3, 1]],
-    ["the default of maxWave", many(170), {}, [1, 2, 4, 8, 16, 32, 50, 50, 7]],
-    ["paused instances", [...many(3), "b/x paused", "b/y paused"], {}, [1, 2]],
-    ["held instances", [...many(3), "bank/x"], { hold: ["bank"] }, [1, 2]],
-    ["instances that are not ready", [...many(2), "b/x stalled WasNotReady", "b/y waiting WasNotReady"], {}, [1, 1, 2]],
-  ] as const)("%s", ([, instances, settings, sizes]) => {
+    { title: "doubling", instances: many(10), settings: {}, sizes: [1, 2, 4, 3] },
+    { title: "maxWave", instances: many(10), settings: { maxWave: 3 }, sizes: [1, 2, 3, 3, 1] },
+    { title: "the default of maxWave", instances: many(170), settings: {}, sizes: [1, 2, 4, 8, 16, 32, 50, 50, 7] },
+    { title: "paused instances", instances: [...many(3), "b/x paused", "b/y paused"], settings: {}, sizes: [1, 2] },
+    { title: "held instances", instances: [...many(3), "bank/x"], settings: { hold: ["bank"] }, sizes: [1, 2] },
+    {
+      title: "instances that are not ready",
+      instances: [...many(2), "b/x stalled WasNotReady", "b/y waiting WasNotReady"],
+      settings: {},
+      sizes: [1, 1, 2],
+    },
+  ] as const)("$title", ({ instances, settings, sizes }) => {
     let facts = given(instances, { settings, rollout: { isChecked: true } });
     for (const [index, size] of sizes.entries()) {
       const { status } = decide(facts);
@@ -209,11 +361,19 @@ test("instances whose children change go first", () => {
 });
 
 test.for([
-  [{ rollout: first }, "RollingOut", "wave 1: waiting for a/x (0 of 1 instances run revision new)"],
-  [{ rollout: { ...first, stopped } }, "RolloutStopped", "a/x: RenderFailed: no (0 of 1 instances run revision new)."],
-  [{ withdrawn: "new" }, "Withdrawn", "slipway kinds resume App"],
-  [{ settings: { hold: ["a"] } }, "Ready", "0 of 1 instances run revision new"],
-] as const)("the outcome of %j is %s", ([stored, reason, message]) => {
+  {
+    stored: { rollout: first },
+    reason: "RollingOut",
+    message: "wave 1: waiting for a/x (0 of 1 instances run revision new)",
+  },
+  {
+    stored: { rollout: { ...first, stopped } },
+    reason: "RolloutStopped",
+    message: "a/x: RenderFailed: no (0 of 1 instances run revision new).",
+  },
+  { stored: { withdrawn: "new" }, reason: "Withdrawn", message: "slipway kinds resume App" },
+  { stored: { settings: { hold: ["a"] } }, reason: "Ready", message: "0 of 1 instances run revision new" },
+] as const)("the outcome of $stored is $reason", ({ stored, reason, message }) => {
   expect(decide(given(["a/x"], stored)).outcome).toMatchObject({
     reason,
     message: expect.stringContaining(message),

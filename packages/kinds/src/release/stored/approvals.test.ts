@@ -6,12 +6,12 @@ const own = { revision: "shop-2" };
 const stage = "tier in (a, b)";
 
 test.for([
-  ["a kind alone", [], "shop-2", true],
-  ["its own revision among others", ["shop-2", "store-2"], "shop-2", true],
-  ["a nested kind's revision", ["store-2"], "store-2", true],
-  ["not its own unless it is named", ["store-2"], "shop-2", false],
-  ["no later revision", ["shop-2", "store-2"], "store-3", false],
-] as const)("an approval and --now cover %s", ([, revisions, asked, expected]) => {
+  { title: "a kind alone", revisions: [], asked: "shop-2", expected: true },
+  { title: "its own revision among others", revisions: ["shop-2", "store-2"], asked: "shop-2", expected: true },
+  { title: "a nested kind's revision", revisions: ["store-2"], asked: "store-2", expected: true },
+  { title: "not its own unless it is named", revisions: ["store-2"], asked: "shop-2", expected: false },
+  { title: "no later revision", revisions: ["shop-2", "store-2"], asked: "store-3", expected: false },
+] as const)("an approval and --now cover $title", ({ revisions, asked, expected }) => {
   for (const given of [stage, nowFlag])
     expect(isApproved(withApproval(own, given, revisions), given, asked)).toBe(expected);
 });

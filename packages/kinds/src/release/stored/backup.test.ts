@@ -24,15 +24,25 @@ const record = (before: readonly RecordedInstances[], running: Record<string, st
 };
 const a = { revision: "new", keys: ["x/a"] };
 
-test.each([
-  ["on the stable revision", [a], { "x/a": "old" }, []],
-  ["on another revision", [], { "x/a": "new" }, [a]],
-  ["that is held", [], { "held/a": "old" }, [{ revision: "old", keys: ["held/a"] }]],
-  ["that is deleted", [a], {}, [{ ...a, absentSince: "2026-03-01" }]],
-  ["that is restored, and has no status yet", [{ ...a, absentSince: "2026-02-01" }], { "x/a": "" }, [a]],
-  ["that was deleted 30 days ago", [{ ...a, absentSince: "2026-01-30" }], {}, [{ ...a, absentSince: "2026-01-30" }]],
-  ["that was deleted before that", [{ ...a, absentSince: "2026-01-29" }], {}, []],
-])("the record of an instance %s", (_, before, running, wanted) => {
+test.for([
+  { title: "on the stable revision", before: [a], running: { "x/a": "old" }, wanted: [] },
+  { title: "on another revision", before: [], running: { "x/a": "new" }, wanted: [a] },
+  { title: "that is held", before: [], running: { "held/a": "old" }, wanted: [{ revision: "old", keys: ["held/a"] }] },
+  { title: "that is deleted", before: [a], running: {}, wanted: [{ ...a, absentSince: "2026-03-01" }] },
+  {
+    title: "that is restored, and has no status yet",
+    before: [{ ...a, absentSince: "2026-02-01" }],
+    running: { "x/a": "" },
+    wanted: [a],
+  },
+  {
+    title: "that was deleted 30 days ago",
+    before: [{ ...a, absentSince: "2026-01-30" }],
+    running: {},
+    wanted: [{ ...a, absentSince: "2026-01-30" }],
+  },
+  { title: "that was deleted before that", before: [{ ...a, absentSince: "2026-01-29" }], running: {}, wanted: [] },
+])("the record of an instance $title", ({ before, running, wanted }) => {
   expect(record(before, running).instances).toEqual(wanted);
 });
 
@@ -59,12 +69,22 @@ test.each(['{"format":2,"revision":"new"}', "{", "[]"])("%s is not read as a rec
 });
 
 const rejected = { revision: "new", stopped: { reason: "RevisionRejected", message: "" } } as const;
-test.each([
-  ["a first rollout", { completedRevisions: [] }, "new", undefined],
-  ["a complete rollout", { completedRevisions: ["old", "new"] }, "new", undefined],
-  ["a rollout under way", { rollout: { revision: "new", waves: 2 } }, "new", "RolloutStopped"],
-  ["a rejected revision", { rollout: rejected }, "new", "RevisionRejected"],
-  ["code that is newer than the backup", { completedRevisions: ["new"] }, "newer", "RolloutStopped"],
-])("what stops %s after a restore", (_, stored, published, reason) => {
+test.for([
+  { title: "a first rollout", stored: { completedRevisions: [] }, published: "new", reason: undefined },
+  { title: "a complete rollout", stored: { completedRevisions: ["old", "new"] }, published: "new", reason: undefined },
+  {
+    title: "a rollout under way",
+    stored: { rollout: { revision: "new", waves: 2 } },
+    published: "new",
+    reason: "RolloutStopped",
+  },
+  { title: "a rejected revision", stored: { rollout: rejected }, published: "new", reason: "RevisionRejected" },
+  {
+    title: "code that is newer than the backup",
+    stored: { completedRevisions: ["new"] },
+    published: "newer",
+    reason: "RolloutStopped",
+  },
+])("what stops $title after a restore", ({ stored, published, reason }) => {
   expect(statusAfterRestore({ ...empty, ...stored }, published).rollout?.stopped?.reason).toBe(reason);
 });

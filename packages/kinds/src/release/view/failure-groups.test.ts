@@ -7,20 +7,45 @@ const failing = (key: string, message: string, reason = "Waiting", isStalled = t
 });
 
 test.for([
-  ["names of children", "Deployment/a/shop-web: no pod", "Deployment/b/blog-web: no pod", 1],
-  ["names of pods", "Pod/shop-5d8f-xkqzp: Unschedulable", "Pod/blog-77c4-bbbbb: Unschedulable", 1],
-  ["amounts", "exceeded quota: used: pods=4", "exceeded quota: used: pods=10", 1],
-  ["times and addresses", "dial 10.0.0.7:80: timeout after 5s", "dial 10.0.3.9:80: timeout after 1m20s", 1],
-  ["the pod in a kubelet's message", "pod=shop_a(ab12-3f)", "pod=blog_b(77c4-e1)", 1],
-  ["an exit code", "Error, exit code 1", "Error, exit code 137", 2],
-  ["an HTTP status", "probe failed with statuscode: 404", "probe failed with statuscode: 503", 2],
-  ["a line of code", "app.ts:12: undefined", "app.ts:40: undefined", 2],
-  ["an image's tag", 'pulling image "x.example/web:1.2"', 'pulling image "x.example/web:1.3"', 2],
-  ["a quota", "exceeded quota: tier-1, used: 4", "exceeded quota: tier-2, used: 4", 2],
-  ["a term with a digit", "S3_BUCKET is not set", "OAUTH2_URL is not set", 2],
-  ["a word", "Pod/shop: CrashLoopBackOff", "Pod/blog: ImagePullBackOff", 2],
-  ["a word that only contains the name", "workshop is closed", "weblog is closed", 2],
-] as const)("messages that differ in %s", ([, shop, blog, count]) => {
+  {
+    title: "names of children",
+    shop: "Deployment/a/shop-web: no pod",
+    blog: "Deployment/b/blog-web: no pod",
+    count: 1,
+  },
+  {
+    title: "names of pods",
+    shop: "Pod/shop-5d8f-xkqzp: Unschedulable",
+    blog: "Pod/blog-77c4-bbbbb: Unschedulable",
+    count: 1,
+  },
+  { title: "amounts", shop: "exceeded quota: used: pods=4", blog: "exceeded quota: used: pods=10", count: 1 },
+  {
+    title: "times and addresses",
+    shop: "dial 10.0.0.7:80: timeout after 5s",
+    blog: "dial 10.0.3.9:80: timeout after 1m20s",
+    count: 1,
+  },
+  { title: "the pod in a kubelet's message", shop: "pod=shop_a(ab12-3f)", blog: "pod=blog_b(77c4-e1)", count: 1 },
+  { title: "an exit code", shop: "Error, exit code 1", blog: "Error, exit code 137", count: 2 },
+  {
+    title: "an HTTP status",
+    shop: "probe failed with statuscode: 404",
+    blog: "probe failed with statuscode: 503",
+    count: 2,
+  },
+  { title: "a line of code", shop: "app.ts:12: undefined", blog: "app.ts:40: undefined", count: 2 },
+  {
+    title: "an image's tag",
+    shop: 'pulling image "x.example/web:1.2"',
+    blog: 'pulling image "x.example/web:1.3"',
+    count: 2,
+  },
+  { title: "a quota", shop: "exceeded quota: tier-1, used: 4", blog: "exceeded quota: tier-2, used: 4", count: 2 },
+  { title: "a term with a digit", shop: "S3_BUCKET is not set", blog: "OAUTH2_URL is not set", count: 2 },
+  { title: "a word", shop: "Pod/shop: CrashLoopBackOff", blog: "Pod/blog: ImagePullBackOff", count: 2 },
+  { title: "a word that only contains the name", shop: "workshop is closed", blog: "weblog is closed", count: 2 },
+] as const)("messages that differ in $title", ({ shop, blog, count }) => {
   expect(groupFailures("App", [failing("a/shop", shop), failing("b/blog", blog)])).toHaveLength(count);
 });
 
