@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { type Rule, stepIn } from "../../../../../tests/support/nested-kinds.ts";
 import { isAffected, isInOpenRelease } from "./blame.ts";
 
 test.for([
@@ -24,4 +25,16 @@ test.for([
   { title: "another revision rolls out", latest: { revision: "new", waves: 3 }, isOpen: false },
 ])("whether an instance on the stable revision is in an open release, if $title", ({ latest, interrupted, isOpen }) => {
   expect(isInOpenRelease({ key: "a/x", revision: "old" }, { stable: "old", interrupted }, latest)).toBe(isOpen);
+});
+
+test.for<Rule>([
+  {
+    title: "of two releases that have moved a tree in one second, the one whose turn it is takes the blame",
+    release: { kinds: ["store"] },
+    otherRelease: { kinds: ["front"] },
+    instances: ["a/shop down", "a/store new sameSecond", "a/front new wave down", "b/store new wave", "c/store"],
+    step: "move c/store",
+  },
+])("$title", (rule) => {
+  expect(stepIn(rule)).toBe(rule.step);
 });

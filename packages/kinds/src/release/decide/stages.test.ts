@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { type Rule, secondsAgo, stepIn } from "../../../../../tests/support/nested-kinds.ts";
 import { decide, definitionOf } from "../../../../../tests/support/one-kind.ts";
 import { nextApproval } from "../../operations/next-approval.ts";
 import type { RolloutInstance } from "../stored/instance.ts";
@@ -282,4 +283,60 @@ test.for([
 ] as const)("the plan warns of a stage that proves nothing: its instances are $title", ({ instances, warnings }) => {
   const { kind, scheduled } = write(given(instances));
   expect(findUnprovable(kind, scheduled)).toEqual(Array(warnings).fill(expect.stringContaining("stage 1")));
+});
+
+test.for<Rule>([
+  {
+    title: "a first instance whose render fails holds up no newcomer",
+    release: { kinds: ["store"], canary: { key: "a/store", wasSettling: true } },
+    instances: ["a/store new wasDown throws", "b/store"],
+    step: "move b/store",
+  },
+  {
+    title: "a first instance that moved while it was starting has to stay ready before a second moves",
+    release: { kinds: ["store"], canary: { key: "a/store", wasSettling: true } },
+    store: { settings: { minReadySeconds: 60 } },
+    instances: ["a/store new wasDown justReady", "b/store"],
+    step: "wait for settling",
+  },
+  {
+    title: "an instance that recovers with the revision has to stay ready before the next stage",
+    release: { kinds: ["store"], turn: { health: "down" } },
+    store: { settings: { minReadySeconds: 60, stages: [{ namespaceSelector: "name=a" }] } },
+    instances: ["a/store new wave wasDown justReady", "b/store"],
+    step: "wait for settling",
+  },
+  {
+    // The release was paused during its first turn, and has just been resumed.
+    title: "a stage is not passed over while another release restarts its only proof",
+    release: { kinds: ["store"] },
+    otherRelease: { kinds: ["front"] },
+    shop: { settings: { stages: [{ namespaceSelector: "name=a", waitSeconds: 600 }] } },
+    instances: ["a/shop starting", "a/store new", "a/front new wave starting", "b/shop", "b/store"],
+    step: "wait for settling",
+  },
+  {
+    // The shop of the first stage was deleted, and a/store was ordered directly.
+    title: "the wait of a stage outlasts the tree that has asked for it",
+    release: { kinds: ["store"], watched: { stage: "name=a", since: new Date(secondsAgo(10)).toISOString() } },
+    shop: { settings: { stages: [{ namespaceSelector: "name=a", waitSeconds: 600 }] } },
+    instances: ["a/store new", "b/shop", "b/store"],
+    step: "wait for watch",
+  },
+  {
+    title: "an inner release that nobody can prove does not hold up the outer one",
+    release: { kinds: ["shop"], follows: ["store"] },
+    otherRelease: { kinds: ["store"], awaitsProof: true },
+    instances: ["a/shop new wave", "b/store paused"],
+    step: "complete",
+  },
+  {
+    title: "a release that has lost its proofs waits for an instance whose window is closed",
+    release: { kinds: ["store"], passed: ["name in (a,shut)"] },
+    store: { settings: { stages: [{ namespaceSelector: "name in (a,shut)" }] } },
+    instances: ["a/store new paused", "shut/store", "b/store new wave paused"],
+    step: "wait for gates",
+  },
+])("$title", (rule) => {
+  expect(stepIn(rule)).toBe(rule.step);
 });

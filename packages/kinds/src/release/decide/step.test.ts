@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { type Rule, secondsAgo, stepIn } from "../../../../../tests/support/nested-kinds.ts";
 import { decide, definitionOf, instance } from "../../../../../tests/support/one-kind.ts";
 import { statusOf } from "../../definition/definition-status.ts";
 import { kindStatusOf } from "../view/kind-status.ts";
@@ -428,4 +429,70 @@ describe("a new leader", () => {
     expect(decide(facts, { informedMs: 3_000 }).status.wave).toEqual(["a/x"]);
     expect(decide(facts, { informedMs: 3_000, nowMs: 3_000 }).status.wave).toEqual(["a/y"]);
   });
+});
+
+test.for<Rule>([
+  {
+    title: "a halted release brings a fix before it runs its verifications",
+    release: { kinds: ["shop"] },
+    otherRelease: { kinds: ["store"], stopped, turn: { sinceMs: undefined } },
+    instances: ["a/shop new wave verifies", "b/shop down", "b/store new wave throws"],
+    step: "move b/shop",
+  },
+  {
+    title: "the stop of another release lets a turn come to its end",
+    release: { kinds: ["front", "shop"] },
+    otherRelease: { kinds: ["store"], stopped, turn: { sinceMs: undefined } },
+    instances: ["a/shop", "a/front new wave", "b/store new wave throws"],
+    step: "move a/shop",
+  },
+  {
+    title: "a paused release completes if nobody is left to move",
+    release: { kinds: ["store"], paused: "store-new" },
+    instances: ["a/store new wave"],
+    step: "complete",
+  },
+  {
+    // The mall is down because c/shop needs its new code.
+    title: "a tree that waits only for a shared ancestor lets the rest of its turn go on",
+    release: { kinds: ["store", "shop"] },
+    instances: ["mall down", "a/shop new", "a/store new", "b/shop new wave", "c/shop down", "c/store new wave"],
+    step: "move c/shop",
+  },
+  {
+    title: "a tree that has reported a stall gets no time beyond the deadline",
+    release: { kinds: ["store", "front"], turn: { sinceMs: secondsAgo(600) } },
+    instances: ["a/shop stalled", "a/store new wave", "a/front new wave"],
+    step: "stop: late",
+  },
+  {
+    title: "instances that were down already do not wait for minReadySeconds",
+    release: { kinds: ["store"], turn: { health: "down" } },
+    store: { settings: { minReadySeconds: 60 } },
+    instances: ["a/store new wave wasDown down", "b/store down"],
+    step: "move b/store",
+  },
+  {
+    title: "a new leader looks at an instance before it stops for its outage",
+    release: { kinds: ["store"] },
+    isLeaderNew: true,
+    instances: ["a/store new stalled", "b/store new wave", "c/store"],
+    step: "wait for outage",
+  },
+  {
+    title: "a new leader leaves a release complete that only waits for a window",
+    release: { kinds: ["store"], isStable: true },
+    isLeaderNew: true,
+    instances: ["a/store new", "shut/store"],
+    step: "complete",
+  },
+  {
+    title: "a proof in any stage clears an edit in a stage that has passed",
+    release: { kinds: ["store"], passed: ["name=a"] },
+    store: { settings: { stages: [{ namespaceSelector: "name=a" }] } },
+    instances: ["a/store new edited stalled", "b/store new wave", "c/store"],
+    step: "move c/store",
+  },
+])("$title", (rule) => {
+  expect(stepIn(rule)).toBe(rule.step);
 });

@@ -1,37 +1,79 @@
 import { expect, test } from "vitest";
-import { definitionOf, instance } from "../../../../../tests/support/one-kind.ts";
-import { instanceIdOf } from "../../record/parent.ts";
-import { statusesOf } from "../statuses.ts";
-import { schedule } from "./schedule.ts";
+import { type Rule, stepIn } from "../../../../../tests/support/nested-kinds.ts";
 
-/** The Shops `a/shop` and `b/shop` nest these Apps, and take their turn together. */
-function nextWave(moved: readonly string[], lagging: readonly string[]) {
-  const rollout = { isChecked: true, waves: 1, wave: moved, isWatched: true };
-  const apps = [...moved.map((key) => `${key} new Changed`), ...lagging]
-    .map(instance)
-    .map((each) => ({ ...each, parentId: instanceIdOf({ namespace: each.namespace, name: "shop" }, "shops") }));
-  const stable = definitionOf({ completedRevisions: ["new"] });
-  const shops = {
-    ...stable,
-    metadata: { name: "shops" },
-    spec: { ...stable.spec, kind: "Shop", creates: ["apps"] },
-    status: { revision: "old", completedRevisions: ["old"] },
-  };
-  const linked = [
-    { definition: definitionOf({ rollout, settings: { maxWave: 2 } }), instances: apps },
-    { definition: shops, instances: ["a/shop", "b/shop"].map(instance) },
-  ];
-  const write = statusesOf(schedule(linked, { nowMs: 0 })).find(({ kind }) => kind.name === "apps");
-  return write?.status.wave?.filter((key) => !moved.includes(key)) ?? [];
-}
-
-test("trees with more members than maxWave all get their waves within the turn", () => {
-  const [moved, lagging] = [
-    ["a/1", "b/1"],
-    ["a/2", "a/3", "b/2", "b/3"],
-  ];
-  const second = nextWave(moved, lagging);
-  expect(second).toHaveLength(2);
-  const rest = lagging.filter((key) => !second.includes(key));
-  expect(nextWave([...moved, ...second], rest)).toEqual(rest);
+test.for<Rule>([
+  {
+    title: "the tree in which most kinds change goes first",
+    release: { kinds: ["store", "front"] },
+    instances: ["a/shop", "a/store", "b/shop", "b/store", "b/front"],
+    step: "move b/store, b/front",
+  },
+  {
+    title: "a nested instance goes before a lone one",
+    release: { kinds: ["store"] },
+    instances: ["a/store", "b/shop", "b/store"],
+    step: "move b/store",
+  },
+  {
+    title: "an instance with a verification goes first, and begins by running it",
+    release: { kinds: ["store"] },
+    instances: ["a/store", "b/store verifies"],
+    step: "wait for verification",
+  },
+  {
+    title: "an instance that runs no pod with the change goes last",
+    release: { kinds: ["store"] },
+    instances: ["a/store idle", "b/store"],
+    step: "move b/store",
+  },
+  {
+    title: "turns of instances that are down grow, although none has tried the change",
+    release: { kinds: ["store"], turn: { health: "down" } },
+    instances: ["a/store new wave wasDown down", "b/store down", "c/store down", "d/store down"],
+    step: "move b/store, c/store",
+  },
+  {
+    title: "waves of members that are down grow within their tree",
+    release: { kinds: ["store"], turn: { health: "down" } },
+    instances: ["a/shop down", "a/store new wave wasDown down", "a/store2 down", "a/store3 down", "a/store4 down"],
+    step: "move a/store2, a/store3",
+  },
+  {
+    title: "maxWave limits the members that move in all trees of a turn",
+    release: { kinds: ["store"] },
+    store: { settings: { maxWave: 2 } },
+    instances: [
+      "a/shop",
+      "a/store new wave",
+      "a/store2",
+      "a/store3",
+      "b/shop",
+      "b/store new wave",
+      "b/store2",
+      "b/store3",
+      "c/shop",
+      "c/store new",
+    ],
+    step: "move a/store2, a/store3",
+  },
+  {
+    title: "the members beyond maxWave get their wave within the turn",
+    release: { kinds: ["store"] },
+    store: { settings: { maxWave: 2 } },
+    instances: [
+      "a/shop",
+      "a/store new wave",
+      "a/store2 new wave",
+      "a/store3 new wave",
+      "b/shop",
+      "b/store new wave",
+      "b/store2",
+      "b/store3",
+      "c/shop",
+      "c/store new",
+    ],
+    step: "move b/store2, b/store3",
+  },
+])("$title", (rule) => {
+  expect(stepIn(rule)).toBe(rule.step);
 });
