@@ -108,4 +108,73 @@ export const verifiedCases = Object.entries<History>({
     ...watched,
     steps: [app(1, leaks), wait(40), app(2, { image: 1, ...leaks }), ...rests(2, 0, 0)],
   },
+  "a run without a result keeps its pace during a stop": {
+    ...apps,
+    trees: orders("App", 3, [0]),
+    steps: [app(1, { ...hangs, needsOption: true }), wait(12), trouble(2, "has no result"), ...rests(1, 1, 1)],
+  },
+  "a wait ends once one tree has passed, although a quota refuses the run of another": {
+    ...watched,
+    trees: [...apps.trees, { tree: "lab/other", kind: "App" }],
+    steps: [app(1), wait(30), trouble(0, "has no result"), ...rests(1, 1, 1)],
+  },
+  "an early fix of one kind goes to the tree that has the rest of the release": {
+    ...shops,
+    steps: [
+      commit({ Store: { version: 1 }, Shop: code(1, hangs) }),
+      wait(20),
+      commit({ Shop: code(2, fails) }),
+      ...rests("0 0 0", "1 0 2", "0 0 0"),
+    ],
+  },
+  "a change that one tree has yet to pass reaches no second tree in its next turn": {
+    kinds: ["Store", "Front", "Blog", "Shop"],
+    verified: ["Front", "Blog"],
+    minReadySeconds: 5,
+    trees: [
+      { tree: "free/a", kind: "Shop" },
+      { tree: "free/b", kind: "Blog", lacksStore: true },
+      { tree: "free/c", kind: "Blog" },
+    ],
+    steps: [
+      commit({ Blog: code(1), Shop: { version: 1 }, Store: { version: 1 } }),
+      wait(39),
+      commit({ Store: { version: 2 } }),
+    ],
+  },
+  "a tree that has just returned to the stable revision is verified before its next move": {
+    ...apps,
+    minReadySeconds: 5,
+    steps: [app(1, { flaw: "crashes" }), { do: "rest" }, app(0), wait(8), app(2), ...rests(2, 2, 2)],
+  },
+  "a second broken verifier reaches no second tree, although another verification passes": {
+    ...shops,
+    verified: ["Store"],
+    steps: [1, 2].flatMap((version) => [
+      commit({ Shop: code(version, { verifier: "broken" }) }),
+      ...rests("0 0 0", `0 0 ${version}`, "0 0 0"),
+    ]),
+  },
+  "a verification that has passed nowhere keeps a fix from no broken tree": {
+    ...apps,
+    steps: [
+      ...[0, 1, 2].map((index) => trouble(index, "fails")),
+      app(1, { flaw: "crashes" }),
+      { do: "rest" },
+      { do: "resume", kind: "App" },
+      { do: "rest" },
+      app(2),
+      ...rests(0, 2, 2),
+    ],
+  },
+  "a fix reaches no working tree while a verification has passed nowhere": {
+    ...apps,
+    steps: [
+      ...[0, 1, 2].map((index) => trouble(index, "fails")),
+      app(1, { flaw: "crashes" }),
+      { do: "rest" },
+      app(2),
+      ...rests(0, 2, 0),
+    ],
+  },
 });

@@ -1,16 +1,21 @@
 /** A revision changes instances in different ways. One tree tries each of those changes before a turn has several trees with it. */
 
-import type { Effects } from "../stored/kind.ts";
+import { type Effects, isUnderWay } from "../stored/kind.ts";
 import type { Release } from "./release.ts";
 import type { Behind, Standing } from "./standing.ts";
 import { hasMoved, type Member } from "./trees.ts";
 import { isPassed, verificationsThatAre } from "./verification-rounds.ts";
 
+/** The members that a tree's turn would try. Some have moved already if another revision of the release was replaced since. */
+export function triableMembersIn({ target, members }: Behind): readonly Member[] {
+  return [...target.lagging, ...members.filter((each) => hasMoved(each) && isUnderWay(each.kind))];
+}
+
 /** The changes that a tree would try. Its verifications are among them, because one may fail for all who have it. */
-export function triableChangesIn({ target, round }: Behind): readonly string[] {
+export function triableChangesIn(standing: Behind): readonly string[] {
   return [
-    ...target.lagging.flatMap((each) => effectsOn(each)?.changes ?? []),
-    ...(round?.verifications.map(({ id }) => id) ?? []),
+    ...triableMembersIn(standing).flatMap((each) => effectsOn(each)?.changes ?? []),
+    ...(standing.round?.verifications.map(({ id }) => id) ?? []),
   ];
 }
 

@@ -3,6 +3,7 @@
 import { byCodeUnit } from "@slipway/objects";
 import { answerTo, type VerificationRequest } from "../../record/verifications.ts";
 import { type Effects, isUnderWay, needsProof } from "../stored/kind.ts";
+import { isUnproven } from "../stored/revisions.ts";
 import { changeOf, hasUnprovenChange, isAffected, isExcused, releaseAnswersFor } from "./blame.ts";
 import type { Release } from "./release.ts";
 import type { Target } from "./target.ts";
@@ -33,7 +34,8 @@ export function roundBefore(tree: Tree, { lagging, isUrgent }: Target, release: 
   const verifications = runnable(all, release);
   // A tree that has part of this release, or an abandoned one, is measured against how it was before that.
   const hasBegun = tree.some(
-    ({ kind, instance }) => release.activeKinds.includes(kind) && hasUnprovenChange(instance, kind),
+    ({ kind, instance }) =>
+      release.activeKinds.includes(kind) && isUnproven(instance.revision, kind) && hasUnprovenChange(instance, kind),
   );
   if (verifications.length === 0 || (hasBegun && verifications.some(({ before }) => isPass(before)))) return undefined;
 

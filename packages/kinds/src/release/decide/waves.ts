@@ -4,7 +4,7 @@ import { byCodeUnit } from "@slipway/objects";
 import type { Turn } from "../../definition/release-record.ts";
 import type { Kind } from "../stored/kind.ts";
 import { isAffected } from "./blame.ts";
-import { idleChangesIn, triableChangesIn } from "./changes.ts";
+import { idleChangesIn, triableChangesIn, triableMembersIn } from "./changes.ts";
 import { nextInTree } from "./order.ts";
 import type { Release } from "./release.ts";
 import type { Settings } from "./settings.ts";
@@ -31,9 +31,9 @@ export function inTurnOrder(due: readonly Behind[]): readonly Behind[] {
  * or a small turn would pass without trying the fault, and a larger one would meet it.
  */
 function rankOf(standing: Behind): readonly number[] {
-  const { tree, target, health, round } = standing;
+  const { tree, health, round } = standing;
   const runsChangedPods = idleChangesIn(standing).length === 0;
-  const changedKinds = kindsAmong(target.lagging.filter(isAffected)).length;
+  const changedKinds = kindsAmong(triableMembersIn(standing).filter(isAffected)).length;
   const isNested = tree.length + tree[0].ancestors.length > 1;
   const isVerified = round !== undefined || verificationsIn(tree).length > 0;
   return [healths.indexOf(health), ...[runsChangedPods, changedKinds, isNested, isVerified].map((merit) => -merit)];
