@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { cases, sweeps } from "./cases.ts";
 import { formatHistory, type History } from "./history.ts";
 import { play } from "./play.ts";
-import { verifiedCases } from "./verified-cases.ts";
+import { knownReleaseFaults, verifiedCases } from "./verified-cases.ts";
 
 async function expectNoViolation(history: History): Promise<void> {
   const { violations, trace } = await play(history);
@@ -13,4 +13,8 @@ test.for([...cases, ...verifiedCases])("%s", ([, history]) => expectNoViolation(
 
 test.for(sweeps)("%s", async ([, histories]) => {
   for (const history of histories) await expectNoViolation(history);
+});
+
+test.for(Object.entries(knownReleaseFaults))("known fault: %s", async ([, { breaks, history }]) => {
+  expect([...(await play(history)).violations.keys()]).toContain(breaks);
 });

@@ -1,5 +1,6 @@
 /** Histories with verifications that are written out. */
 import type { History, Order, Step, Trouble } from "./history.ts";
+import type { Rule } from "./judge/rule.ts";
 import type { Code, Codes, KindName } from "./kinds.ts";
 
 const commit = (codes: Codes): Step => ({ do: "commit", codes });
@@ -46,11 +47,6 @@ export const verifiedCases = Object.entries<History>({
     ...apps,
     verified: [],
     steps: [app(1, { verifier: "broken" }), ...rests(0, 1, 0), { do: "resume", kind: "App" }, ...rests(1, 1, 1)],
-  },
-  "a second broken verifier reaches no second tree": {
-    ...apps,
-    verified: [],
-    steps: [app(1, { verifier: "broken" }), ...rests(0, 1, 0), app(2, { verifier: "broken" }), ...rests(0, 2, 0)],
   },
   "a change of the verification alone is tried in one tree": {
     ...apps,
@@ -113,11 +109,6 @@ export const verifiedCases = Object.entries<History>({
     trees: orders("App", 3, [0]),
     steps: [app(1, { ...hangs, needsOption: true }), wait(12), trouble(2, "has no result"), ...rests(1, 1, 1)],
   },
-  "a wait ends once one tree has passed, although a quota refuses the run of another": {
-    ...watched,
-    trees: [...apps.trees, { tree: "lab/other", kind: "App" }],
-    steps: [app(1), wait(30), trouble(0, "has no result"), ...rests(1, 1, 1)],
-  },
   "an early fix of one kind goes to the tree that has the rest of the release": {
     ...shops,
     steps: [
@@ -167,14 +158,36 @@ export const verifiedCases = Object.entries<History>({
       ...rests(0, 2, 2),
     ],
   },
-  "a fix reaches no working tree while a verification has passed nowhere": {
-    ...apps,
-    steps: [
-      ...[0, 1, 2].map((index) => trouble(index, "fails")),
-      app(1, { flaw: "crashes" }),
-      { do: "rest" },
-      app(2),
-      ...rests(0, 2, 0),
-    ],
-  },
 });
+
+/** By their titles in docs/known-faults.md. Each history breaks a rule, and becomes a case once its fault is mended. */
+export const knownReleaseFaults: Record<string, { breaks: Rule; history: History }> = {
+  "A verification that has never passed does not stop the next revision": {
+    breaks: "the written expectation holds",
+    history: {
+      ...apps,
+      verified: [],
+      steps: [app(1, { verifier: "broken" }), ...rests(0, 1, 0), app(2, { verifier: "broken" }), ...rests(0, 2, 0)],
+    },
+  },
+  "A quick second commit lets another instance overtake the first": {
+    breaks: "one tree tries each change",
+    history: {
+      kinds: ["Store", "Front", "Shop"],
+      trees: [
+        { tree: "free/a", kind: "Shop", hasOption: true },
+        { tree: "lab/b", kind: "Shop", lacksStore: true },
+      ],
+      staged: ["Store"],
+      isUnannotated: true,
+      steps: [
+        { do: "commit", codes: { Shop: { version: 1, protocol: 51 }, Front: { version: 1 } } },
+        { do: "rest" },
+        { do: "commit", codes: { Store: { version: 2, protocol: 51, verifier: 0 } } },
+        { do: "wait", seconds: 6 },
+        { do: "commit", codes: { Front: { version: 3 } } },
+      ],
+      verified: ["Store", "Shop"],
+    },
+  },
+};

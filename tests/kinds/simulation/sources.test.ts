@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { knownReleaseFaults } from "../scheduler/verified-cases.ts";
 import { knownFaults } from "./known-faults.ts";
 import { documented } from "./view.ts";
 
@@ -29,7 +30,9 @@ test("each sentence that a check quotes is on its page of the manual", () => {
 
 test("each known fault has a way out and a written history", () => {
   const faults = read("../../../docs/known-faults.md").split("\n## ").slice(1);
-  expect(faults.map((text) => text.split("\n", 1).join())).toEqual(Object.keys(knownFaults));
+  expect(faults.map((text) => text.split("\n", 1).join())).toEqual(
+    Object.keys({ ...knownFaults, ...knownReleaseFaults }),
+  );
   expect(faults.filter((text) => !text.includes("**Way out:**"))).toEqual([]);
 });
 

@@ -51,8 +51,6 @@ export function judgeProofs(fleet: Fleet, fail: Fail): Judge {
   const published = new Set(fleet.codes.keys());
   let steppedMs = 0;
   const passedMs = new Map<KindName, number>();
-  /** The members whose last Jobs have had no result. */
-  const unheard = new Set<Member>();
   const lastOf = ({ results }: Member) => results.at(-1);
 
   function observe(): void {
@@ -87,14 +85,8 @@ export function judgeProofs(fleet: Fleet, fail: Fail): Judge {
   function judgeWatch(kind: KindName, { moves, disturbed }: Trial, event: string): void {
     const watched = moves.filter(({ tree }) => tree.namespace === "lab" && isStaged(kind, tree));
     const endMs = (watched[0]?.atMs ?? 0) + (waitSeconds - 1) * 1000;
-    const hasRun = (member: Member) => (lastOf(member)?.endMs ?? 0) >= endMs;
-    const passed = watched
-      .flatMap(({ tree }) => verifiersOf(tree))
-      .filter((each) => hasRun(each) && lastOf(each)?.outcome === "passes");
-    // reference/verifications.md: "If it has moved already, its stage waits until some tree has passed."
-    const isCovered = (member: Member) => unheard.has(member) && passed.some((each) => each.kind === member.kind);
     for (const { tree, wasSound } of waitSeconds > 0 ? watched : [])
-      if (wasSound && !disturbed.has(tree) && verifiersOf(tree).some((each) => !hasRun(each) && !isCovered(each)))
+      if (wasSound && !disturbed.has(tree) && verifiersOf(tree).some((each) => (lastOf(each)?.endMs ?? 0) < endMs))
         fail("verifications run when they are due", `${event}, and ${tree.key} has not run all at the end of the wait`);
   }
 
@@ -195,10 +187,7 @@ export function judgeProofs(fleet: Fleet, fail: Fail): Judge {
       }
       observe();
     },
-    jobEnded(member, { when, revisions, startMs, outcome }) {
-      const { kind, tree, results, pods } = member;
-      if (outcome === "has no result") unheard.add(member);
-      else unheard.delete(member);
+    jobEnded({ kind, tree, results, pods }, { when, revisions, startMs, outcome }) {
       if (outcome === "passes") passedMs.set(kind, fleet.clock.nowMs);
       const subject = `the ${kind} of ${describeTree(tree)}`;
       if (when === "after" && startMs < (pods?.readyAtMs ?? 0) + (minReadySeconds - 1) * 1000)

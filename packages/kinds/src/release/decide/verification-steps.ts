@@ -8,7 +8,7 @@ import type { Release } from "./release.ts";
 import type { Behind, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
 import { hasMoved, type Member } from "./trees.ts";
-import { isPass, type MemberVerification, verificationNamed } from "./verification-results.ts";
+import { isPass, type MemberVerification } from "./verification-results.ts";
 import { isPassed, type Round, roundForOthers, verificationsThatAre } from "./verification-rounds.ts";
 import { beginTurn, innermost, inTurnOrder } from "./waves.ts";
 
@@ -92,12 +92,6 @@ function ranFor({ kinds }: Release, { before }: MemberVerification): boolean {
   return before?.target?.every((revision) => kinds.some(({ latest }) => latest === revision)) === true;
 }
 
-/** Whether a verification has failed before a move, and no instance has a pass of it from any release. */
-function hasOnlyFailed({ snapshot }: Release, { member, name, before }: MemberVerification): boolean {
-  const stored = snapshot.forest.membersOf(member.kind).map((each) => verificationNamed(each, name));
-  return before !== undefined && !stored.some((each) => isPass(each.before) || isPass(each.after));
-}
-
 /** A verification stops the release if it has passed before the move, or if it has passed nowhere. */
 export function stopAtFailure(release: Release, all: Standings): Step | undefined {
   const broken = all
@@ -112,14 +106,10 @@ export function stopAtFailure(release: Release, all: Standings): Step | undefine
   );
   if (failing.length === 0) return undefined;
   const verified = verifiedIn(release, all);
-  // A tree that has had an abandoned revision may move without a new run. Its earlier failure counts then, but holds up no fix.
-  const isFixDue = all.some((each) => each.is === "behind" && each.target.isUrgent);
-  const hasToPass = (one: MemberVerification): boolean =>
-    ranFor(release, one) || (!isFixDue && hasOnlyFailed(release, one));
   for (const each of failing.filter(({ tree }) => !isExcused(tree))) {
     const member = each.members.find((member) => hasMoved(member) && needsProof(member.kind));
     const verification = verificationsThatAre("failed", each.round).find(
-      (one) => !verified.has(one.id) && hasToPass(one),
+      (one) => !verified.has(one.id) && ranFor(release, one),
     );
     if (member && verification)
       return { do: "stop", why: "verification", kind: member.kind, member, verification, trees: [each] };
