@@ -419,6 +419,22 @@ describe("a new leader", () => {
     expect(decide(facts).scheduled.step).toMatchObject({ do: "check", keys: ["a/z"], mayReject: false });
   });
 
+  test("checks the broken instances before it chooses one for a fix", () => {
+    const facts = { ...given(["a/x bad stalled Changed"], { rollout: { isChecked: true } }), isUnchecked: () => true };
+    expect(decide(facts).scheduled.step).toMatchObject({ do: "check", keys: ["a/x"] });
+  });
+
+  test("passes no stage whose minReadySeconds have run out unseen", () => {
+    const settings = { minReadySeconds: 60, stages: [{ namespaceSelector: "tier=a" }, { approval: true }] };
+    const facts = given(["a/x new Changed", "b/y"], {
+      settings,
+      rollout: { ...first, readySince: new Date(1_000).toISOString() },
+    });
+    const cluster = { nowMs: 100_000, findNamespace: (tier: string) => ({ labels: { tier } }) };
+    expect(decide(facts, { ...cluster, informedMs: 103_000 }).status.passed).toEqual([]);
+    expect(decide(facts, cluster).status.passed).toEqual(["tier=a"]);
+  });
+
   test("checks who is due although the stage has its proof", () => {
     const facts = { ...given(["a/x new Changed", "a/z"], { rollout: first }), isUnchecked: () => true };
     expect(decide(facts).scheduled.step).toMatchObject({ do: "check", keys: ["a/z"] });

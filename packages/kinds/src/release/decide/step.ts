@@ -26,10 +26,8 @@ export function nextStep(release: Release, standings: readonly Standing[]): Step
   if (activeKinds.length === 0) return { do: "complete", later: [] };
   if (arrival !== undefined) return { do: "wait", ...arrival };
   const moving = standings.filter((each) => each.is === "moving");
-  const step =
-    turn !== undefined && moving.length > 0
-      ? withinTurn(release, turn, moving, standings)
-      : betweenTurns(release, standings);
+  if (turn !== undefined && moving.length > 0) return withinTurn(release, turn, moving, standings);
+  const step = betweenTurns(release, standings);
   return awaitFirstLook(release, step) ?? step;
 }
 
@@ -67,10 +65,10 @@ function betweenTurns(release: Release, standings: readonly Standing[]): Step {
     awaitOutage(release, standings, urgent) ??
     awaitMinReady(release, lastTurn, release.settings.minReadySeconds) ??
     (verifies ? verifyMoved(release, standings) : undefined) ??
+    checkUnknown(release, urgent) ??
     beginUrgentTurn(release, standings, urgent) ??
     halt ??
     (mayPause ? findPause(release) : undefined) ??
-    checkUnknown(release) ??
     takeStages(release, standings)
   );
 }
@@ -100,8 +98,9 @@ function check({ activeKinds, snapshot }: Release): Step | undefined {
 }
 
 /** Without this check, a leader cannot tell what the revision changes in instances that are new, edited, held or checked by another leader. */
-function checkUnknown({ activeKinds, snapshot }: Release): Step | undefined {
-  for (const kind of activeKinds) {
+function checkUnknown({ activeKinds, snapshot }: Release, urgent: readonly Behind[]): Step | undefined {
+  // A return and a save have nothing to prove, so they do not wait for it.
+  for (const kind of urgent.length > 0 ? activeKinds.filter(needsProof) : activeKinds) {
     const keys = snapshot.forest
       .membersOf(kind)
       .filter((each) => lags(each) || (needsProof(kind) && each.leftOut !== "deleted"))
@@ -155,14 +154,15 @@ function awaitMinReady(
   const isWatched =
     turn?.health !== "down" || [...wave].some(({ instance }) => instance.change?.tree?.state === "Changed");
   if (seconds === 0 || members.length === 0 || !isWatched) return undefined;
-  const { nowMs } = snapshot;
+  const { nowMs, informedMs = 0 } = snapshot;
   const stored = Math.max(...activeKinds.map(({ state }) => Date.parse(state.readySince ?? "") || nowMs));
   // An instance may have been unready between two looks.
   const sinceMs = members.reduce(
     (last, { instance }) => Math.max(last, Math.min(instance.readySinceMs ?? 0, nowMs)),
     stored,
   );
-  const untilMs = sinceMs + seconds * 1000;
+  // Without `informedMs`, a new leader would pass a stage whose last wave has gone down unseen.
+  const untilMs = Math.max(sinceMs + seconds * 1000, informedMs);
   return untilMs > nowMs ? { do: "wait", for: "minReady", sinceMs, seconds, untilMs } : undefined;
 }
 
@@ -197,7 +197,7 @@ function awaitOutage(release: Release, standings: readonly Standing[], urgent: r
   return { do: "stop", why: "outage", kind: first.member.kind, trees };
 }
 
-/** Urgent targets go before all stages, and wait at no gate. */
+/** Urgent targets go before all stages, and pass approvals and windows. */
 function beginUrgentTurn(
   release: Release,
   standings: readonly Standing[],
