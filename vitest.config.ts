@@ -33,6 +33,7 @@ export default defineConfig({
   test: {
     experimental: { fsModuleCache: true },
     ...limits,
+    chaiConfig: { truncateThreshold: 200 }, // also limits a row's $title
     setupFiles: ["tests/support/seed-properties.ts"],
     expect: { poll: { timeout: 30_000 } },
     projects: [

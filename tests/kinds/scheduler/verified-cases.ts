@@ -48,6 +48,11 @@ export const verifiedCases = Object.entries<History>({
     verified: [],
     steps: [app(1, { verifier: "broken" }), ...rests(0, 1, 0), { do: "resume", kind: "App" }, ...rests(1, 1, 1)],
   },
+  "a second broken verifier reaches no second tree": {
+    ...apps,
+    verified: [],
+    steps: [app(1, { verifier: "broken" }), ...rests(0, 1, 0), app(2, { verifier: "broken" }), ...rests(0, 2, 0)],
+  },
   "a change of the verification alone is tried in one tree": {
     ...apps,
     steps: [app(1, { image: 0, verifier: "broken" }), ...rests(0, 1, 0)],
@@ -138,36 +143,31 @@ export const verifiedCases = Object.entries<History>({
     minReadySeconds: 5,
     steps: [app(1, { flaw: "crashes" }), { do: "rest" }, app(0), wait(8), app(2), ...rests(2, 2, 2)],
   },
-  "a second broken verifier reaches no second tree, although another verification passes": {
-    ...shops,
-    verified: ["Store"],
-    steps: [1, 2].flatMap((version) => [
-      commit({ Shop: code(version, { verifier: "broken" }) }),
-      ...rests("0 0 0", `0 0 ${version}`, "0 0 0"),
-    ]),
-  },
-  "a verification that has passed nowhere keeps a fix from no broken tree": {
+  "a pause keeps a fix from the working trees while a verification has passed nowhere": {
     ...apps,
     steps: [
       ...[0, 1, 2].map((index) => trouble(index, "fails")),
       app(1, { flaw: "crashes" }),
       { do: "rest" },
-      { do: "resume", kind: "App" },
-      { do: "rest" },
+      { do: "pause", kind: "App" },
       app(2),
-      ...rests(0, 2, 2),
+      ...rests(0, 2, 0),
     ],
   },
 });
 
 /** By their titles in docs/known-faults.md. Each history breaks a rule, and becomes a case once its fault is mended. */
 export const knownReleaseFaults: Record<string, { breaks: Rule; history: History }> = {
-  "A verification that has never passed does not stop the next revision": {
-    breaks: "the written expectation holds",
+  "A verification that has never passed does not stop a fix": {
+    breaks: "a broken verifier releases nothing",
     history: {
       ...apps,
-      verified: [],
-      steps: [app(1, { verifier: "broken" }), ...rests(0, 1, 0), app(2, { verifier: "broken" }), ...rests(0, 2, 0)],
+      steps: [
+        ...[0, 1, 2].map((index) => trouble(index, "fails")),
+        app(1, { flaw: "crashes" }),
+        { do: "rest" },
+        app(2),
+      ],
     },
   },
   "A quick second commit lets another instance overtake the first": {

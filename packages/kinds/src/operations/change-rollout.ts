@@ -18,6 +18,7 @@ import { listSome, parseKey } from "../definition/names.ts";
 import { rolloutRecordOf } from "../definition/rollout-record.ts";
 import { withdrawnAfterUndo } from "../release/decide/return.ts";
 import { nowFlag, withApproval } from "../release/stored/approvals.ts";
+import { formerHaltOf } from "../release/stored/compat/before-0-3.ts";
 import type { RolloutInstance } from "../release/stored/instance.ts";
 import { kindPhaseOf } from "../release/stored/report.ts";
 import { afterResume, awaitsProof, resumableRollout } from "../release/stored/resume.ts";
@@ -83,7 +84,13 @@ export async function resumeRollout(
 ): Promise<void> {
   const withdrawn = withdrawnOf(definition);
   const present = resumableRollout(definition, skip);
-  if (present === undefined) refuse(definition, await whyNotResumable(definition, client, signal));
+  // A status of version 0.2 does not say whether an undo has halted the release, or a stop that this command cannot end.
+  const isDoubtful = present && formerHaltOf(present) && !(present.paused ?? present.stopped ?? skip[0]);
+  if (present === undefined || isDoubtful) await refuseBehindStop(definition, client, signal);
+  if (present === undefined) {
+    const { gate } = statusOf(definition).rollout ?? {};
+    refuse(definition, `no rollout is stopped or withdrawn${gate ? `; ${gate.message}` : "."}`);
+  }
   const { revision } = present;
   const rollout = afterResume(present, skip, awaitsProof(definition));
   const entry =
@@ -102,16 +109,14 @@ export async function resumeRollout(
   if (isWithdrawn) await client.patch(refOf(definition), reinstate, { fieldManager: decisionManager, signal });
 }
 
-async function whyNotResumable(
-  definition: KubernetesObject,
-  client: KubeClient,
-  signal?: AbortSignal,
-): Promise<string> {
+/** Names the other kind on which a person has to act first, if there is one. */
+async function refuseBehindStop(definition: KubernetesObject, client: KubeClient, signal?: AbortSignal): Promise<void> {
   const { gate, waitsFor } = statusOf(definition).rollout ?? {};
   const other = !gate && waitsFor && (await client.get({ ...refOf(definition), name: waitsFor }, { signal }));
-  if (!other) return `no rollout is stopped or withdrawn${gate ? `; ${gate.message}` : "."}`;
+  if (!other || ["Withdrawn", "Complete"].includes(kindPhaseOf(other))) return;
   const relation = textsAt(definition, "spec", "creates").includes(waitsFor) ? "nested" : "linked";
-  return `its rollout waits for that of the ${relation} kind ${textAt(other, "spec", "kind")}. Fix, resume or undo that first.`;
+  const fact = `its rollout waits for that of the ${relation} kind ${textAt(other, "spec", "kind")}`;
+  refuse(definition, `${fact}. Fix, resume or undo that first.`);
 }
 
 export interface Approval {

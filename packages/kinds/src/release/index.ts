@@ -2,8 +2,8 @@
 
 export { statusOf, withdrawnOf } from "../definition/definition-status.ts";
 export type { KindDefinition } from "../definition/kind-definition.ts";
-export { type ClusterProgress, progressInCluster } from "./decide/next-cluster.ts";
 export { treeVerdicts } from "./decide/verdict.ts";
+export { type ClusterProgress, progressInCluster } from "./stored/cluster-progress.ts";
 export { type RolloutInstance, rolloutInstanceOf } from "./stored/instance.ts";
 export { kindPhaseOf, type RevisionState, revisionStateOf, stateOf } from "./stored/report.ts";
 export { lastCompleted } from "./stored/revisions.ts";

@@ -104,8 +104,10 @@ export function findArrivalWait(
   const missing = findMissingDefinition(announced, definitions);
   if (missing && !release.some(({ state }) => state.isForced)) return { for: "definition", missing };
 
-  if (all.some(({ refusal, definition }) => refusal === "early" && arriving.some((each) => lists(each, definition))))
-    return { for: "gathering" };
+  // Without this wait, a release would begin without a listed revision that has yet to be accepted.
+  const isListedEarly = ({ refusal, definition }: Kind): boolean =>
+    refusal === "early" && arriving.some((each) => lists(each, definition));
+  if (all.some(isListedEarly)) return { for: "gathering" };
 
   // While a sync is still delivering linked kinds, the next of them may belong to this release.
   const unlisted = all.filter((each) => isArriving(each) && listOf(each) === undefined);

@@ -1,6 +1,5 @@
 /** What a kind has to remember once the step of its release is taken. */
 
-import { byCodeUnit } from "@slipway/objects";
 import { stageIdOf } from "../stored/calendar.ts";
 import { isStopped, isUnderWay, type Kind, needsProof } from "../stored/kind.ts";
 import type { ReleaseState } from "../stored/release-state.ts";
@@ -14,8 +13,9 @@ import { type Release, waveOf } from "./release.ts";
 import type { Scheduled } from "./schedule.ts";
 import { findLost, lacksProof } from "./stages.ts";
 import type { Step, Stop } from "./step-types.ts";
-import { isDown, isSkippedBy, type Member } from "./trees.ts";
+import { isDown, isSkippedBy, keysOf, type Member } from "./trees.ts";
 import { verifiedIn } from "./verification-steps.ts";
+import { laggingIn } from "./waves.ts";
 
 /** The most instances that one list of a status names. */
 const maxListed = 200;
@@ -23,7 +23,7 @@ const maxListed = 200;
 /** Whether a kind has nothing left to do after this step. */
 export function isDone(kind: Kind, { release, step }: Scheduled): boolean {
   if (!release.activeKinds.includes(kind)) return true;
-  return step.do === "complete" && !step.later.some(({ target }) => target.lagging.some((each) => each.kind === kind));
+  return step.do === "complete" && !step.later.some((each) => laggingIn(each, kind).length > 0);
 }
 
 /** The state of a kind after the step. A stop is stored with the message that `describe` gives. */
@@ -42,7 +42,7 @@ export function nextState(kind: Kind, scheduled: Scheduled, describe: DescribeSt
     dueMs: step.do === "wait" && step.for === "verification" ? step.dueMs : undefined,
     undone: unlessEmpty(findUndone(kind, release).map(({ latest }) => latest)),
     awaitsProof: (step.do === "wait" && step.for === "proof") || undefined,
-    ...(release.arrival === undefined && { skippedWithTree: unlessEmpty(keysOf(kind, skipped)) }),
+    ...(release.arrival === undefined && { skippedWithTree: unlessEmpty(keysOfKind(kind, skipped)) }),
   };
 }
 
@@ -68,7 +68,7 @@ function atRest(kind: Kind, { snapshot }: Release): ReleaseState {
   // An excuse lasts while the tree is down, because that would otherwise begin the release again.
   const excused = snapshot.forest.membersOf(kind, kept.excused ?? []);
   const stillDown = excused.filter((each) => mustBeReadyAfter(each).some(isDown));
-  return { ...kept, excused: unlessEmpty(keysOf(kind, stillDown)) };
+  return { ...kept, excused: unlessEmpty(keysOfKind(kind, stillDown)) };
 }
 
 function afterStep(kind: Kind, scheduled: Scheduled, describe: DescribeStop): ReleaseState {
@@ -87,7 +87,7 @@ function afterStep(kind: Kind, scheduled: Scheduled, describe: DescribeStop): Re
         scheduled,
       );
     case "skip": {
-      const late = keysOf(kind, step.members);
+      const late = keysOfKind(kind, step.members);
       const wave = waveOf(kind, turn).filter((key) => !late.includes(key));
       return {
         ...inTurn(kind, scheduled, snapshot.nowMs),
@@ -100,7 +100,7 @@ function afterStep(kind: Kind, scheduled: Scheduled, describe: DescribeStop): Re
       const stopped = { reason: "RolloutStopped", message: describe(step) } as const;
       if (step.why === "lost")
         return { ...afterTurn(kind, scheduled), down: step.keys, stopped: { ...stopped, lacksProof: true } };
-      const down = keysOf(
+      const down = keysOfKind(
         kind,
         step.trees.flatMap((each) => (each.is === "moving" ? each.wave : each.members)),
       );
@@ -134,7 +134,7 @@ function afterWait(kind: Kind, step: Step & { do: "wait" }, scheduled: Scheduled
       return {
         ...inTurn(kind, scheduled, undefined),
         down: unlessEmpty(
-          keysOf(
+          keysOfKind(
             kind,
             step.trees.map(({ member }) => member),
           ).slice(0, maxListed),
@@ -152,7 +152,7 @@ function afterWait(kind: Kind, step: Step & { do: "wait" }, scheduled: Scheduled
       };
       return { ...afterTurn(kind, scheduled), watched: step.kinds.includes(kind) ? watched : undefined };
     }
-    case "witness":
+    case "lostProof":
     case "proof":
       return { ...afterTurn(kind, scheduled), down: step.kind === kind ? step.keys.slice(0, maxListed) : [] };
     case "definition":
@@ -202,7 +202,7 @@ function withStage({ state, name }: Kind, { release, step, standings }: Schedule
     (each) => stageIdOf(each) === state.watched?.stage && !passed.includes(stageIdOf(each)),
   );
   // The time begins anew once a stage has recovered, or has a proof again.
-  const isInterrupted = step.do === "wait" ? step.for === "outage" || step.for === "witness" : step.do === "stop";
+  const isInterrupted = step.do === "wait" ? step.for === "outage" || step.for === "lostProof" : step.do === "stop";
   const counts =
     !isInterrupted && standings.some((each) => each.stage === index && each.is === "updated" && each.proves.length > 0);
   const watched =
@@ -223,11 +223,11 @@ function moved(
   );
   const [canary] = (turn.health === "down" && !turn.isUrgent && lacksProof(kind, standings) ? begins : []).flatMap(
     ({ target, isSettling }) =>
-      keysOf(kind, target.lagging.filter(isAffected)).map((key) => ({ key, wasSettling: isSettling })),
+      keysOfKind(kind, target.lagging.filter(isAffected)).map((key) => ({ key, wasSettling: isSettling })),
   );
   const triedAsFix = unlessEmpty([...(state.triedAsFix ?? []), ...fixes].slice(-maxListed));
-  const next = { ...state, canary: state.canary ?? canary, turn, triedAsFix };
-  const keys = keysOf(kind, members);
+  const next = { ...state, firstTriedWhileDown: state.firstTriedWhileDown ?? canary, turn, triedAsFix };
+  const keys = keysOfKind(kind, members);
   if (keys.length === 0) return next;
   const restartedAt =
     state.waves || isUnderWay(kind) ? state.restartedAt : new Date(release.snapshot.nowMs).toISOString();
@@ -250,10 +250,10 @@ function evidenceOf(kind: Kind, { release, standings }: Scheduled): Pick<Release
     );
   return {
     lost: unlessEmpty(findLost(kind, release, standings)),
-    unchanged: unlessEmpty(keysOf(kind, unchanged).slice(0, maxListed)),
+    unchanged: unlessEmpty(keysOfKind(kind, unchanged).slice(0, maxListed)),
   };
 }
 
-function keysOf(kind: Kind, members: readonly Member[]): readonly string[] {
-  return members.flatMap((each) => (each.kind === kind ? each.instance.key : [])).sort(byCodeUnit);
+function keysOfKind(kind: Kind, members: readonly Member[]): readonly string[] {
+  return keysOf(members.filter((each) => each.kind === kind));
 }

@@ -92,7 +92,7 @@ function catchesUpWith(late: Kind, other: Kind, forest: Forest): boolean {
   const hasMissed = ({ kind, instance: { key, revision }, leftOut }: Member): boolean => {
     if (kind !== other || leftOut !== undefined) return false;
     if (revision === "" || isUnproven(revision, kind)) return false;
-    // Without this, the two kinds would part as soon as one has moved, and leave the tree with half.
+    // Without this, a member that begins to lag while its tree catches up would miss that turn, and could stop it.
     const isCatchingUp = !isUnderWay(kind) && kind.state.wave?.includes(key) === true;
     return revision !== kind.stable || isCatchingUp;
   };

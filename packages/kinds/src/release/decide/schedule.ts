@@ -59,7 +59,7 @@ export function schedule(linked: readonly KindFacts[], cluster: Cluster): readon
 
 /**
  * The verifications that a kind's instances are to run, by key. If two releases ask one instance, the one that waits for the answer
- * wins, or it would wait for ever.
+ * wins, or it would wait for as long as the other's run is postponed.
  */
 export function requestsFor(kind: Kind, all: readonly Scheduled[]): ReadonlyMap<string, VerificationRequest> {
   const isWaiting = ({ step }: Scheduled): number => Number(step.do === "wait" && step.for === "verification");

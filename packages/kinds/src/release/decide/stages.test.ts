@@ -288,13 +288,13 @@ test.for([
 test.for<Rule>([
   {
     title: "a first instance whose render fails holds up no newcomer",
-    release: { kinds: ["store"], canary: { key: "a/store", wasSettling: true } },
+    release: { kinds: ["store"], firstTriedWhileDown: { key: "a/store", wasSettling: true } },
     instances: ["a/store new wasDown throws", "b/store"],
     step: "move b/store",
   },
   {
     title: "a first instance that moved while it was starting has to stay ready before a second moves",
-    release: { kinds: ["store"], canary: { key: "a/store", wasSettling: true } },
+    release: { kinds: ["store"], firstTriedWhileDown: { key: "a/store", wasSettling: true } },
     store: { settings: { minReadySeconds: 60 } },
     instances: ["a/store new wasDown justReady", "b/store"],
     step: "wait for settling",

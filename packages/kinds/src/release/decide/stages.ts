@@ -1,6 +1,5 @@
 /** The way of a release through its stages: who may move in each, and what it has to prove before the next begins. */
 
-import { byCodeUnit } from "@slipway/objects";
 import { stageIdOf } from "../stored/calendar.ts";
 import { isUnderWay, type Kind, needsProof } from "../stored/kind.ts";
 import { isAffected, isSettling } from "./blame.ts";
@@ -8,8 +7,9 @@ import { type Release, waveOf } from "./release.ts";
 import { waitSecondsOf } from "./settings.ts";
 import type { Behind, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
-import { hasMoved, isSkippedBy, type Member } from "./trees.ts";
+import { hasMoved, isSkippedBy, keysOf, type Member } from "./trees.ts";
 import { awaitPostponed, verifyAndBegin, verifyMoved } from "./verification-steps.ts";
+import { laggingIn } from "./waves.ts";
 
 type Standings = readonly Standing[];
 
@@ -48,7 +48,7 @@ function moveStage(release: Release, standings: Standings, all: Standings): Step
 
 /** Without this wait, a revision that has broken an instance while that was starting would go on to a second one. */
 function awaitEarlyCanary(kind: Kind, release: Release, all: Standings): Step | undefined {
-  const { canary } = kind.state;
+  const { firstTriedWhileDown: canary } = kind.state;
   if (!canary?.wasSettling || isWaived(release)) return undefined;
   const [member] = release.snapshot.forest.membersOf(kind, [canary.key]);
   if (member === undefined || !hasMoved(member) || hasFailedRender(member)) return undefined;
@@ -88,7 +88,7 @@ function watch(release: Release, stage: number, standings: Standings, kinds: rea
   if (settings.isApprovedNow || !settings.hasStages) return undefined;
   const id = stageIdOf(settings.stages[stage] ?? {});
   const lost = kinds.find((kind) => kind.state.watched?.stage === id && !hasProof(kind, standings));
-  if (lost !== undefined) return { do: "wait", for: "witness", kind: lost, keys: keysOf(owedBy(lost, standings)) };
+  if (lost !== undefined) return { do: "wait", for: "lostProof", kind: lost, keys: keysOf(owedBy(lost, standings)) };
 
   const proved = kinds.filter((kind) => hasProof(kind, standings));
   // Without this, deleting the tree that has asked for the wait would end it early.
@@ -145,7 +145,7 @@ function demandProof(kind: Kind, release: Release, all: Standings): Step | undef
   if (lost.length > 0) return { do: "stop", why: "lost", kind, keys: lost };
 
   const members = release.snapshot.forest.membersOf(kind).filter(({ leftOut }) => leftOut !== "deleted");
-  const [owed, { canary }] = [owedBy(kind, all), kind.state];
+  const [owed, { firstTriedWhileDown: canary }] = [owedBy(kind, all), kind.state];
   // Without this, deleting the only instance that a revision has broken would make that revision stable.
   const isCanaryGone = canary !== undefined && !keysOf(members).includes(canary.key);
   if (owed.length === 0 && isCanaryGone)
@@ -171,6 +171,13 @@ export function findLost(kind: Kind, { turn, snapshot }: Release, all: Standings
 /** Whether a kind needs a proof, and none of these trees gives one. */
 export function lacksProof(kind: Kind, standings: Standings): boolean {
   return needsProof(kind) && !hasProof(kind, standings);
+}
+
+/** Whether a tree is a proof of a kind, or will be if its turn goes well. */
+export function mayProve(standing: Standing, kind: Kind): boolean {
+  return standing.is === "behind"
+    ? standing.health === "ready" && laggingIn(standing, kind).some(isAffected)
+    : proves(standing, kind);
 }
 
 function hasProof(kind: Kind, standings: Standings): boolean {
@@ -210,8 +217,4 @@ export function comesLater({ gates }: Behind): boolean {
 
 function awaitGates(trees: readonly Behind[]): Step | undefined {
   return trees.length > 0 ? { do: "wait", for: "gates", trees } : undefined;
-}
-
-function keysOf(members: readonly Member[]): readonly string[] {
-  return members.map(({ instance }) => instance.key).sort(byCodeUnit);
 }

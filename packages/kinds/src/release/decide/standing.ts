@@ -102,7 +102,7 @@ function moving(placed: Placed, release: Release): Moving | undefined {
     ({ is }) => is === "action" || (is === "approval" && !turn.isUrgent),
   );
   const lagging = endsEarly ? [] : target.lagging.filter((each) => !release.wave.has(each));
-  // Without watching the working members of a tree that is down, a release could break those in all such trees.
+  // Without watching the working members of a tree that is down, its turn would go on past one that the release has broken.
   const watched = turn.health === "down" ? wave.filter(wasWorking) : wave;
   const progress = { tree, health: turn.health, wave, watched, lagging: target.lagging };
   const waiting = awaitMoved(progress, release) ?? awaitTree(progress, release);

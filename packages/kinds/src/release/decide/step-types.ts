@@ -57,7 +57,7 @@ type Wait =
   /** The `waitSeconds` of the stage, in which these kinds have a proof. */
   | { readonly for: "watch"; readonly kinds: readonly Kind[]; readonly sinceMs: number }
   /** The stage has lost the proof that was being watched. */
-  | { readonly for: "witness"; readonly kind: Kind; readonly keys: readonly string[] }
+  | { readonly for: "lostProof"; readonly kind: Kind; readonly keys: readonly string[] }
   | { readonly for: "proof"; readonly kind: Kind; readonly keys: readonly string[]; readonly areDeleted?: boolean }
   /** An earlier release of a nested kind has to become stable first. */
   | { readonly for: "release"; readonly kind: Kind };

@@ -1,5 +1,6 @@
 /** A tree is an instance that somebody has ordered, with all that it nests in its namespace. A lone instance is a tree of one. */
 
+import { byCodeUnit } from "@slipway/objects";
 import { parseKey } from "../../definition/names.ts";
 import { instanceIdOf } from "../../record/parent.ts";
 import type { RolloutInstance } from "../stored/instance.ts";
@@ -176,4 +177,9 @@ export function isOutOfService(member: Member): boolean {
 /** The members that are down for a cause of their own, and not because of what they nest. */
 export function causesIn(tree: Tree): readonly Member[] {
   return tree.filter((each) => isDown(each) && !each.children.some((child) => child.tree === tree && isDown(child)));
+}
+
+/** The keys of these members, sorted. */
+export function keysOf(members: readonly Member[]): readonly string[] {
+  return members.map(({ instance }) => instance.key).sort(byCodeUnit);
 }

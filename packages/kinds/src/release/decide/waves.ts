@@ -7,11 +7,10 @@ import { isAffected } from "./blame.ts";
 import { idleChangesIn, triableChangesIn, triableMembersIn } from "./changes.ts";
 import { nextInTree } from "./order.ts";
 import type { Release } from "./release.ts";
-import type { Settings } from "./settings.ts";
 import { maxWaveOf } from "./settings.ts";
 import type { Behind, Moving, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
-import { hasMoved, type Member } from "./trees.ts";
+import { hasMoved, lags, type Member } from "./trees.ts";
 import { verificationsIn } from "./verification-results.ts";
 
 const healths = ["broken", "ready", "down"] as const;
@@ -81,6 +80,7 @@ export function beginTurn(
     const risked = kindsAmong(each.target.lagging.filter((member) => isAtRisk(member, health)));
     if (`${namesOf(each.target.kinds)}` !== `${namesOf(target.kinds)}` || risked.some((kind) => room.get(kind) === 0))
       continue;
+    // Trees that are down try nothing, so without this exception they would move one by one.
     const untried = health === "down" ? [] : triableChangesIn(each).filter((change) => !tried.has(change));
     if ([...untried, ...idleChangesIn(each).map(({ change }) => change)].some((change) => trying.has(change))) continue;
     for (const change of untried) trying.add(change);
@@ -163,18 +163,27 @@ function nextWaveSize(passed: number, maxWave: number): number {
   return Math.max(Math.min(2 * passed, maxWave), 1);
 }
 
-/** The waves in which a kind's members in these trees will move if all goes well, after a wave of `lastSize`. */
+/** The waves in which a kind's lagging members in these trees will move if all goes well, after a wave of `lastSize`. */
 export function forecastWaves(
   kind: Kind,
-  trees: readonly Behind[],
-  { maxWave }: Settings,
+  standings: readonly Standing[],
+  release: Release,
   lastSize = 0,
 ): readonly (readonly Member[])[] {
+  const moving = standings.filter((each) => each.is === "moving");
+  const behind = inTurnOrder(standings.filter((each) => each.is === "behind"));
+  const inThisTurn = moving
+    .flatMap(({ members }) => members)
+    .filter((each) => each.kind === kind && lags(each) && !release.wave.has(each));
+  const later = healths.map((health) =>
+    behind.flatMap((each) => (each.health === health ? laggingIn(each, kind) : [])),
+  );
+  // A kind's first wave in a turn has a member of each tree.
+  const sizeBefore = lastSize || moving.length / 2;
   const waves: (readonly Member[])[] = [];
-  for (const health of healths) {
-    const left = inTurnOrder(trees.filter((each) => each.health === health)).flatMap((each) => laggingIn(each, kind));
-    while (left.length > 0) waves.push(left.splice(0, nextWaveSize(waves.at(-1)?.length ?? lastSize, maxWave)));
-  }
+  for (const left of [inThisTurn, ...later])
+    while (left.length > 0)
+      waves.push(left.splice(0, nextWaveSize(waves.at(-1)?.length ?? sizeBefore, release.settings.maxWave)));
   return waves;
 }
 

@@ -17,7 +17,7 @@ export interface ReleaseState
   extends RolloutDecisions,
     Omit<RolloutProgress, "tried">,
     Omit<ReleaseRecord, "tried" | "skipped" | "isReturn" | "mends"> {
-  readonly canary?: RolloutProgress["tried"];
+  readonly firstTriedWhileDown?: RolloutProgress["tried"];
   readonly triedChanges?: ReleaseRecord["tried"];
   readonly skippedWithTree?: ReleaseRecord["skipped"];
   readonly isRepublished?: ReleaseRecord["isReturn"];
@@ -35,7 +35,15 @@ export function releaseStateOf(definition: KindDefinition, linked: readonly Kind
 }
 
 function parseState(status: RolloutStatus, release: ReleaseRecord): ReleaseState {
-  const { gate: _g, stages: _s, isWatched: _i, waitsFor: _w, release: _r, tried: canary, ...outer } = status;
+  const {
+    gate: _g,
+    stages: _s,
+    isWatched: _i,
+    waitsFor: _w,
+    release: _r,
+    tried: firstTriedWhileDown,
+    ...outer
+  } = status;
   const {
     tried: triedChanges,
     skipped: skippedWithTree,
@@ -43,13 +51,13 @@ function parseState(status: RolloutStatus, release: ReleaseRecord): ReleaseState
     mends: triedAsFix,
     ...inner
   } = release;
-  return { ...outer, ...inner, canary, triedChanges, skippedWithTree, isRepublished, triedAsFix };
+  return { ...outer, ...inner, firstTriedWhileDown, triedChanges, skippedWithTree, isRepublished, triedAsFix };
 }
 
 /** The status that stores a state. A field that the CRD does not list goes into `release`, whose schema is open. */
 export function formatState(state: ReleaseState): RolloutStatus & { readonly release: ReleaseRecord } {
   const {
-    canary,
+    firstTriedWhileDown,
     triedChanges: tried,
     skippedWithTree: skipped,
     isRepublished: isReturn,
@@ -60,7 +68,7 @@ export function formatState(state: ReleaseState): RolloutStatus & { readonly rel
   const inner = Object.entries(rest).filter(([name]) => !(name in rolloutSchemas));
   const { revision, format, revisions } = state;
   const release = { ...Object.fromEntries(inner), format, revisions, tried, skipped, isReturn, mends };
-  return { ...Object.fromEntries(outer), revision, tried: canary, release };
+  return { ...Object.fromEntries(outer), revision, tried: firstTriedWhileDown, release };
 }
 
 /** As {@link withoutProgress}, for a state. */

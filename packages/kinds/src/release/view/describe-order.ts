@@ -20,8 +20,8 @@ export function describeOrder(
   retiring: readonly Kind[],
 ): { readonly ordered: readonly Kind[]; readonly notes: readonly string[] } {
   const orders = kindOrdersIn(forest.trees);
-  const isCyclic = ({ later, earlier }: KindOrder): boolean =>
-    orders.some((each) => each.later === earlier && each.earlier === later);
+  const isCyclic = ({ later, earlier, isDeclared }: KindOrder): boolean =>
+    orders.some((each) => each.later === earlier && each.earlier === later && each.isDeclared === isDeclared);
   const before = (kind: Kind): readonly Kind[] => [
     ...kinds.filter(({ name }) => kind.nested.includes(name)),
     ...orders.flatMap((each) => (each.later === kind && !isCyclic(each) ? each.earlier : [])),

@@ -2,11 +2,12 @@
 
 import { byCodeUnit } from "@slipway/objects";
 import type { RolloutStatus } from "../../definition/definition-status.ts";
-import { isAffected } from "../decide/blame.ts";
+import type { RolloutStage } from "../../definition/kind-definition.ts";
 import type { Scheduled } from "../decide/schedule.ts";
 import { waitSecondsOf } from "../decide/settings.ts";
-import { comesLater, lacksProof } from "../decide/stages.ts";
+import { comesLater, mayProve } from "../decide/stages.ts";
 import type { Behind, Standing } from "../decide/standing.ts";
+import type { Gate } from "../decide/target.ts";
 import { forecastWaves, laggingIn } from "../decide/waves.ts";
 import { type Kind, needsProof } from "../stored/kind.ts";
 import { approvalsOf, approveTargetOf } from "./gates.ts";
@@ -26,24 +27,24 @@ export interface PlannedStage {
 }
 
 /** The stages of a plan for one kind. The list is empty if neither stages, windows nor actions have a say. */
-export function planStages(kind: Kind, { release: { settings }, standings }: Scheduled): readonly PlannedStage[] {
+export function planStages(kind: Kind, { release, standings }: Scheduled): readonly PlannedStage[] {
+  const { settings } = release;
   const behind = standings.filter((each) => each.is === "behind").filter((each) => laggingIn(each, kind).length > 0);
   const keysOf = (trees: readonly Behind[]): string[] =>
     trees.flatMap((each) => laggingIn(each, kind)).map(({ instance }) => instance.key);
   const inWaves = (trees: readonly Behind[]): Pick<PlannedStage, "instances" | "waves"> => {
-    const waves = forecastWaves(kind, trees, settings);
+    const waves = forecastWaves(kind, trees, release);
     return { instances: waves.flat().map(({ instance }) => instance.key), waves: waves.length };
   };
-  const stages = settings.stages.map((stage, index): PlannedStage => {
-    const trees = behind.filter((each) => each.stage === index && !each.target.isUrgent);
+  const plan = (stage: RolloutStage, index: number, trees: readonly Behind[]): PlannedStage => {
     const needsApproval = approvalsOf(trees).length > 0;
     const later = new Map<string, readonly string[]>();
     for (const each of trees
       .filter(comesLater)
       .sort((a, b) => byCodeUnit(a.tree[0].instance.key, b.tree[0].instance.key))) {
-      const gate = each.gates.find(({ is }) => is !== "approval");
-      let waitsFor = gate?.is === "action" ? `a wave after ${describeAction(gate.action)}` : windowOf(each);
-      if (gate?.is === "verification") waitsFor = `a wave after ${describePostponed(gate.verification)}`;
+      const [waitsFor = ""] = each.gates.flatMap((gate) =>
+        gate.is === "window" ? windowOf(each) : awaitedAt(gate).map((text) => `a wave after ${text}`),
+      );
       later.set(waitsFor, [...(later.get(waitsFor) ?? []), ...keysOf([each])]);
     }
     const waits = new Set(standings.flatMap((each) => (each.stage === index ? each.members.map(waitSecondsOf) : [])));
@@ -55,6 +56,15 @@ export function planStages(kind: Kind, { release: { settings }, standings }: Sch
       ...inWaves(trees.filter((each) => !comesLater(each))),
       later: Array.from(later, ([waitsFor, instances]) => ({ instances, waitsFor })),
     };
+  };
+  // A stage is listed twice if only some of its trees wait for an approval, because the others go first.
+  const stages = settings.stages.flatMap((stage, index) => {
+    const trees = behind.filter((each) => each.stage === index && !each.target.isUrgent);
+    const parts = [false, true].map((waits) => trees.filter((each) => approvalsOf([each]).length > 0 === waits));
+    if (parts.some(({ length }) => length === 0)) return plan(stage, index, trees);
+    return parts
+      .map((part) => plan(stage, index, part))
+      .map((each) => (each.needsApproval ? each : { ...each, waitSeconds: 0 }));
   });
   if (!settings.hasStages && stages.every(({ later }) => later.length === 0)) return [];
   const urgent = inWaves(behind.filter(({ target }) => target.isUrgent));
@@ -71,10 +81,7 @@ export function planStages(kind: Kind, { release: { settings }, standings }: Sch
 /** A warning for each stage that has instances but can prove nothing, so that a later one is the first to try the revision. */
 export function findUnprovable(kind: Kind, { release: { settings }, standings }: Scheduled): readonly string[] {
   if (!needsProof(kind)) return [];
-  const canProve = (each: Standing): boolean =>
-    each.is === "behind"
-      ? each.health === "ready" && laggingIn(each, kind).some(isAffected)
-      : !lacksProof(kind, [each]);
+  const canProve = (each: Standing): boolean => mayProve(each, kind);
   return settings.stages.flatMap((stage, index) => {
     const trees = standings.filter((each) => each.stage === index);
     const members = trees
@@ -111,9 +118,13 @@ export function describeGates(tree: Behind): readonly string[] {
   return tree.gates.flatMap((gate) => {
     if (gate.is === "approval") return "after an approval";
     if (gate.is === "window") return `in ${windowOf(tree)}`;
-    if (gate.is === "action") return `after ${describeAction(gate.action)}`;
-    return gate.is === "verification" ? `after ${describePostponed(gate.verification)}` : [];
+    return awaitedAt(gate).map((text) => `after ${text}`);
   });
+}
+
+function awaitedAt(gate: Gate): readonly string[] {
+  if (gate.is === "action") return [describeAction(gate.action)];
+  return gate.is === "verification" ? [describePostponed(gate.verification)] : [];
 }
 
 function windowOf({ tree: [{ kind, instance }] }: Behind): string {

@@ -9,6 +9,7 @@ import type { Scheduled } from "../decide/schedule.ts";
 import type { AwaitedApproval } from "../decide/settings.ts";
 import type { Behind, Standing } from "../decide/standing.ts";
 import { isPassed, verificationsThatAre } from "../decide/verification-rounds.ts";
+import { laggingIn } from "../decide/waves.ts";
 import type { Kind } from "../stored/kind.ts";
 import { nameOf, nests } from "../stored/links.ts";
 import type { Advice } from "./release-view.ts";
@@ -22,7 +23,7 @@ export type IsBusy = (kind: Kind) => boolean;
 export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): RolloutGate | undefined {
   const { step, release } = scheduled;
   if (step.do === "complete") {
-    const later = step.later.filter(({ target }) => target.lagging.some((each) => each.kind === kind));
+    const later = step.later.filter((each) => laggingIn(each, kind).length > 0);
     return gateOfTrees(later, [kind], scheduled, isBusy);
   }
   if (step.do !== "wait") return undefined;
@@ -75,7 +76,7 @@ export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): Rollou
       const advice = adviseApproveNow(release.activeKinds.at(-1) ?? kind, scheduled);
       return { reason: "Wait", message: `${titleOfStage(scheduled)} is watched until ${until}. ${advice}`, until };
     }
-    case "witness": {
+    case "lostProof": {
       const owed = step.keys.length === 0 ? "" : ` Held, paused or not ready: ${listSome(step.keys, ", ", 3)}.`;
       const fact = `${titleOfStage(scheduled)} has no instance left to watch, so its time does not count.`;
       return { reason: "Proof", message: `${fact}${owed} To pass the stage: ${resumeCommand(step.kind)}` };

@@ -1,5 +1,6 @@
 import { type RolloutGate, statusOf } from "../../definition/definition-status.ts";
 import type { Scheduled } from "../decide/schedule.ts";
+import { keysOf, lags } from "../decide/trees.ts";
 import { forecastWaves } from "../decide/waves.ts";
 import type { RolloutInstance } from "../stored/instance.ts";
 import type { Kind } from "../stored/kind.ts";
@@ -83,12 +84,10 @@ export function kindStatusOf(kind: Kind, scheduled: Scheduled, stored: readonly 
 }
 
 function presentWaveOf(kind: Kind, { release, standings }: Scheduled): NonNullable<KindStatus["wave"]> {
-  const number = kind.state.waves ?? 0;
-  const instances = [...release.wave].flatMap((each) => (each.kind === kind ? each.instance.key : []));
-  const inThisTurn = standings
-    .flatMap((each) => (each.is === "moving" ? each.lagging : []))
-    .filter((each) => each.kind === kind);
-  const behind = standings.filter((each) => each.is === "behind");
-  const later = forecastWaves(kind, behind, release.settings, inThisTurn.length || instances.length);
-  return { number, of: number + Number(inThisTurn.length > 0) + later.length, instances };
+  const { waves: number = 0, wave = [] } = kind.state;
+  const members = release.snapshot.forest
+    .membersOf(kind, wave)
+    .filter((each) => lags(each) || each.instance.revision === kind.latest);
+  const later = forecastWaves(kind, standings, release, wave.length);
+  return { number, of: number + later.length, instances: keysOf(members) };
 }

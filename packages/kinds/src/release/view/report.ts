@@ -1,6 +1,7 @@
 /** What a definition says about the step of its release: its conditions, and the fields that commands and health checks read. */
 
 import { remedy } from "@slipway/objects/facts";
+import type { RolloutGate } from "../../definition/definition-status.ts";
 import { type RolloutReport, statusOf } from "../../definition/definition-status.ts";
 import { listSome } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
@@ -40,18 +41,13 @@ export function reportOf(kind: Kind, state: ReleaseState, scheduled: Scheduled, 
   const halt = undone ? ({ by: undone, state: "withdrawn" } as const) : haltOf(scheduled);
   const fix = halt?.state === "stopped" ? findFix(halt.by, all) : undefined;
   if (fix !== undefined)
-    return rolling(`waiting to see whether revision ${fix.latest} mends what has stopped the rollout`);
+    return rolling(`waiting to see whether revision ${fix.latest} fixes what has stopped the rollout`);
   const isGathering = scheduled.release.arrival?.for === "gathering"; // the new revision will end the stop
   if (state.stopped && !isGathering)
     return { ...report, outcome: describeOwnStop(kind, state, state.stopped, progress) };
   if (halt !== undefined) return { ...report, waitsFor: halt.by.name, outcome: describeHalt(kind, halt, scheduled) };
 
-  const gate = gateOf(kind, scheduled, (other) =>
-    isBusy(
-      other,
-      all.filter((each) => each !== scheduled),
-    ),
-  );
+  const gate = gateAmong(kind, scheduled, all);
   if (gate === undefined) return rolling(describeWork(kind, state, scheduled));
   const { fact } = splitAdvice(gate.message);
   const { outcome } = rolling(fact, gate.message.slice(fact.length));
@@ -60,6 +56,11 @@ export function reportOf(kind: Kind, state: ReleaseState, scheduled: Scheduled, 
     gate: { ...gate, stage: scheduled.step.stage === undefined ? undefined : state.stage },
     outcome: isAtRest(gate) ? { state: "ready", reason: "Ready", message: outcome.message } : outcome,
   };
+}
+
+function gateAmong(kind: Kind, own: Scheduled, all: readonly Scheduled[]): RolloutGate | undefined {
+  const others = all.filter((each) => each !== own);
+  return gateOf(kind, own, (other) => isBusy(other, others));
 }
 
 function haltOf({ step }: Scheduled): Pick<Halt, "by" | "state"> | undefined {
@@ -91,12 +92,7 @@ function isBusy(kind: Kind, all: readonly Scheduled[]): boolean {
   const own = all.find(({ release }) => release.activeKinds.includes(kind));
   if (own === undefined || haltOf(own) !== undefined) return false;
   if (own.step.do === "complete" && kind.stable !== kind.latest) return true;
-  const gate = gateOf(kind, own, (other) =>
-    isBusy(
-      other,
-      all.filter((each) => each !== own),
-    ),
-  );
+  const gate = gateAmong(kind, own, all);
   return gate === undefined || !isAtRest(gate);
 }
 

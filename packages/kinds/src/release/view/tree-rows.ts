@@ -47,8 +47,10 @@ function describeTrouble({ cause, failedVerification: failed }: JudgedTree): str
 }
 
 function describeWait(standing: Standing, hasNamespaces: boolean): string {
-  const why = standing.members.find(({ leftOut }) => leftOut !== undefined)?.leftOut;
-  if (standing.is === "leftOut" && why !== undefined) return leftOutWords[why];
+  const member = standing.members.find(({ leftOut }) => leftOut !== undefined);
+  const why = member?.leftOut && leftOutWords[member.leftOut];
+  if (why && standing.is === "leftOut") return why;
+  if (why && standing.is === "updated") return `${titleOfKind(member.kind)} ${member.instance.key} is left out: ${why}`;
   const gates = standing.is === "behind" && !standing.target.isUrgent && hasNamespaces ? describeGates(standing) : [];
   return gates.length === 0 ? "" : `due ${gates.join(", ")}`;
 }

@@ -1,12 +1,13 @@
 /** How messages name kinds, stages, windows, instances and commands. */
 
-import { byCodeUnit, formatTime } from "@slipway/objects";
+import { formatTime } from "@slipway/objects";
 import { remedy } from "@slipway/objects/facts";
 import { withdrawnAnnotation } from "../../definition/definition-status.ts";
 import type { RolloutStage } from "../../definition/kind-definition.ts";
 import { listSome } from "../../definition/names.ts";
 import type { ReleaseRecord } from "../../definition/release-record.ts";
 import type { Member } from "../decide/trees.ts";
+import { keysOf } from "../decide/trees.ts";
 import type { Calendar } from "../stored/calendar.ts";
 import type { RunningAction } from "../stored/instance.ts";
 import type { Kind } from "../stored/kind.ts";
@@ -33,7 +34,7 @@ export function describeAction({ name, kind, key }: RunningAction): string {
 }
 
 export function listKeys(members: readonly Member[]): string {
-  return listSome(members.map(({ instance }) => instance.key).sort(byCodeUnit), ", ", 3);
+  return listSome(keysOf(members), ", ", 3);
 }
 
 /** How a command names a rollout: `Site`, or `Site --release`. */

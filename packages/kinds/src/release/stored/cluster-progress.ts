@@ -2,7 +2,7 @@
 
 import type { KubernetesObject } from "@slipway/objects";
 import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
-import { lastCompleted } from "../stored/revisions.ts";
+import { lastCompleted } from "./revisions.ts";
 
 const words = {
   absent: "has not got the release",
