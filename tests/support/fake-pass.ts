@@ -2,9 +2,9 @@
 import type { ChildRecord } from "@slipway/deploy/engine";
 import { ApiStatusError, createValue, failure, type KubernetesObject, parseApiVersion } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
-import type { Cause } from "../../packages/kinds/src/instances/cause/pass-cause.ts";
+import type { PassCause } from "../../packages/kinds/src/instances/cause/pass-cause.ts";
 import type { PassContext } from "../../packages/kinds/src/instances/context.ts";
-import { parentOf } from "../../packages/kinds/src/record/parent.ts";
+import { instanceAsParent } from "../../packages/kinds/src/record/parent.ts";
 
 export const nowMs = Date.parse("2026-01-01T12:00:00Z");
 export const secondsAgo = (seconds: number): string => new Date(nowMs - seconds * 1000).toISOString();
@@ -39,7 +39,7 @@ export function ownedBy({ apiVersion, kind, metadata: { name, uid } }: Kubernete
   return withMetadata(base, { ownerReferences: [{ apiVersion, kind, name, uid, controller: true }] });
 }
 
-export const parent = parentOf(object("Shop/shop"), "shops.acme.example");
+export const parent = instanceAsParent(object("Shop/shop"), "shops.acme.example");
 
 /** An object with the labels and the field manager of the instance. */
 export function child(base: KubernetesObject): KubernetesObject {
@@ -64,7 +64,7 @@ export function recordOf({ apiVersion, kind, metadata }: KubernetesObject, more:
 export interface Scene {
   /** What has changed since the last pass. @default nothing */
   readonly by?: readonly ("tenant" | "parent" | "revision" | "reads")[];
-  readonly cause?: Partial<Cause>;
+  readonly cause?: Partial<PassCause>;
   /** The live children. */
   readonly cached?: readonly KubernetesObject[];
   /** @default one for each of `cached` */

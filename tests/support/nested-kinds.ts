@@ -3,7 +3,7 @@
  * nests its stores and fronts. An instance whose parent is not in the scene was ordered directly.
  */
 import type { KindDefinition, RolloutSettings } from "../../packages/kinds/src/definition/kind-definition.ts";
-import { parseKey } from "../../packages/kinds/src/definition/names.ts";
+import { parseInstanceKey } from "../../packages/kinds/src/definition/names.ts";
 import {
   formatPublication,
   type Publication,
@@ -13,10 +13,10 @@ import { releaseRecordFormat, type Turn } from "../../packages/kinds/src/definit
 import { instanceIdOf } from "../../packages/kinds/src/record/parent.ts";
 import type { RevisionChange } from "../../packages/kinds/src/record/revision-change.ts";
 import type { Verification } from "../../packages/kinds/src/record/verifications.ts";
-import { type Scheduled, schedule } from "../../packages/kinds/src/release/decide/schedule.ts";
+import { type ScheduledRelease, schedule } from "../../packages/kinds/src/release/decide/schedule.ts";
 import type { RolloutInstance } from "../../packages/kinds/src/release/stored/instance.ts";
-import type { Effects, KindFacts } from "../../packages/kinds/src/release/stored/kind.ts";
-import { formatState, type ReleaseState } from "../../packages/kinds/src/release/stored/release-state.ts";
+import type { InstanceEffects, KindFacts } from "../../packages/kinds/src/release/stored/kind.ts";
+import { formatReleaseState, type ReleaseState } from "../../packages/kinds/src/release/stored/release-state.ts";
 
 const kindNames = ["store", "front", "shop", "mall"] as const;
 type KindName = (typeof kindNames)[number];
@@ -87,7 +87,7 @@ export function stepIn(scene: Scene): string {
 }
 
 /** Each namespace has its name in the label `name`. The maintenance window of `shut` is closed. */
-export function scheduleOf(scene: Scene): readonly Scheduled[] {
+export function scheduleOf(scene: Scene): readonly ScheduledRelease[] {
   const all = scene.instances.map(parse);
   const kinds = kindNames.filter((kind) => all.some((each) => each.kind === kind));
   return schedule(
@@ -113,7 +113,7 @@ interface Described {
 
 function parse(text: string): Described {
   const [key = "", ...words] = text.split(" ");
-  const { namespace, name } = parseKey(key);
+  const { namespace, name } = parseInstanceKey(key);
   const kind = kindNames.find((each) => name.startsWith(each));
   if (kind === undefined || !words.every((word) => traits.some((each) => each === word)))
     throw new Error(`"${text}" has an unknown kind or trait`);
@@ -134,7 +134,7 @@ function factsOf(kind: KindName, scene: Scene, all: readonly Described[]): KindF
     status: {
       revision: state.revision,
       completedRevisions: release?.isStable ? [`${kind}-old`, `${kind}-new`] : [`${kind}-old`],
-      rollout: formatState(state),
+      rollout: formatReleaseState(state),
     },
   } as unknown as KindDefinition; // it has only the fields that the scheduler reads
   const own = all.filter((each) => each.kind === kind);
@@ -161,7 +161,7 @@ function stateOf(kind: KindName, release: Release | undefined, all: readonly Des
   };
 }
 
-function effectsOn({ kind, has }: Described): Effects {
+function effectsOn({ kind, has }: Described): InstanceEffects {
   const change = `image of ${kind}`;
   return has("idle")
     ? { changes: [], idle: [{ change, workload: "Deployment/web" }], changesStatus: false }
@@ -184,7 +184,7 @@ function instanceOf(described: Described, scene: Scene, all: readonly Described[
     key,
     namespace,
     specId: key,
-    parentId: parent && instanceIdOf(parseKey(parent.key), parent.kind),
+    parentId: parent && instanceIdOf(parseInstanceKey(parent.key), parent.kind),
     revision: has("new") ? `${kind}-new` : `${kind}-old`,
     change: has("new") ? changeOf(described, scene, canBeInTree) : undefined,
     isActive: !has("paused"),

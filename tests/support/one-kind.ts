@@ -1,7 +1,7 @@
 /** Asks the scheduler about one kind, whose stable revision is `old` and whose latest is `new`. */
 import type { KindDefinition } from "../../packages/kinds/src/definition/kind-definition.ts";
-import { type Cluster, schedule } from "../../packages/kinds/src/release/decide/schedule.ts";
-import { type KindWrite, statusesOf } from "../../packages/kinds/src/release/statuses.ts";
+import { type SchedulerInput, schedule } from "../../packages/kinds/src/release/decide/schedule.ts";
+import { type KindStatusWrite, statusWritesOf } from "../../packages/kinds/src/release/statuses.ts";
 import type { RolloutInstance } from "../../packages/kinds/src/release/stored/instance.ts";
 import type { KindFacts } from "../../packages/kinds/src/release/stored/kind.ts";
 
@@ -48,6 +48,6 @@ export function definitionOf({
   } as unknown as KindDefinition; // it has only the fields that the scheduler reads
 }
 
-export function decide(facts: KindFacts, cluster: Partial<Cluster> = {}): KindWrite {
-  return statusesOf(schedule([facts], { nowMs: 0, ...cluster }))[0] as KindWrite;
+export function decide(facts: KindFacts, cluster: Partial<SchedulerInput> = {}): KindStatusWrite {
+  return statusWritesOf(schedule([facts], { nowMs: 0, ...cluster }))[0] as KindStatusWrite;
 }

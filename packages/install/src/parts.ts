@@ -6,7 +6,7 @@ import {
   installedFormat,
   noProtectionWarning,
   protectionObjects,
-  servesProtection,
+  servesProtectionPolicy,
 } from "@slipway/kinds/definitions";
 import {
   type Compiled,
@@ -92,11 +92,11 @@ export async function preparePart(
     const message = `${name}.enabled: the Prometheus Operator is not installed. Install it first, or remove the value.`;
     throw new SlipwayError(message, { code: "USAGE" });
   }
-  if (memberAt(values, "protection", "enabled") && !servesProtection(kinds)) {
+  if (memberAt(values, "protection", "enabled") && !servesProtectionPolicy(kinds)) {
     warn(noProtectionWarning);
     values = { ...values, protection: { enabled: false } };
   }
-  if (part === "controller" && !memberAt(values, "protection", "enabled") && servesProtection(kinds)) {
+  if (part === "controller" && !memberAt(values, "protection", "enabled") && servesProtectionPolicy(kinds)) {
     // The value may be off because the installer has no rights on policies, so a failed read stops nothing.
     const left = await Promise.all(protectionObjects.map((each) => client.get(refOf(each)).catch(() => undefined)));
     if (left.some(Boolean)) warn(protectionStays);

@@ -1,5 +1,5 @@
 /** Reads the renamed fields of a served schema. It is pure, and also runs in the browser. */
 
 export { parsePath } from "./schema/field-paths.ts";
-export { withPresentNames } from "./schema/move-field.ts";
+export { withPresentFieldNames } from "./schema/move-field.ts";
 export { type Rename, readSpecNames } from "./schema/served-schema.ts";

@@ -1,14 +1,14 @@
 import { buildKind } from "@slipway/kinds/build";
 import { logTrials } from "@slipway/kinds/publish";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { Thread } from "../../../packages/kinds/src/node/sandbox/thread.ts";
+import { SandboxThread } from "../../../packages/kinds/src/node/sandbox/thread.ts";
 import { kindFolder } from "../../support/kind-folder.ts";
 
 const folder = kindFolder();
 
 test("a second build gives the same objects, warnings and errors without running the module, until a file changes", async () => {
   vi.stubEnv("SLIPWAY_CACHE_HOME", `${folder.path}/cache`);
-  const runs = vi.spyOn(Thread.prototype, "run");
+  const runs = vi.spyOn(SandboxThread.prototype, "run");
   onTestFinished(() => {
     runs.mockRestore();
     vi.unstubAllEnvs();

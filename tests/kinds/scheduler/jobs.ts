@@ -1,11 +1,11 @@
 /** The instance's side of verifications: it runs the Jobs that the leader requests, and answers in its status. */
 import {
-  idOfSubject,
-  unanswered,
+  idOfTreeState,
+  unansweredVerifications,
   type Verification,
   type VerificationRequest,
   verificationsOf,
-  withResult,
+  withVerificationResult,
 } from "../../../packages/kinds/src/record/verifications.ts";
 import type { Fleet, Job, Member } from "./fleet.ts";
 import { type Code, deadlineSeconds, defectOf, leakSeconds, verificationName as name } from "./kinds.ts";
@@ -20,7 +20,7 @@ interface Occasion {
 }
 
 const repeatMs = 30_000;
-const idOf = ({ when, subject }: VerificationRequest) => `${when} ${idOfSubject(subject)}`;
+const idOf = ({ when, subject }: VerificationRequest) => `${when} ${idOfTreeState(subject)}`;
 
 /** Returns what the status is to say, and the time of the next pass, or 0. */
 export function tendJob(member: Member, occasion: Occasion): { verifications: Verification[]; dueMs: number } {
@@ -37,11 +37,11 @@ export function tendJob(member: Member, occasion: Occasion): { verifications: Ve
     stored =
       job.outcome === "has no result"
         ? { ...stored, postponed: { why: "its Job is gone", untilMs: nowMs + repeatMs } }
-        : withResult(stored, request.when, { ...request.subject, failure, endMs: nowMs });
+        : withVerificationResult(stored, request.when, { ...request.subject, failure, endMs: nowMs });
     fleet.endJob(member, job);
   }
   const untilMs = stored.postponed?.untilMs ?? 0;
-  if (request !== undefined && untilMs <= nowMs && unanswered(request, [stored]).length > 0)
+  if (request !== undefined && untilMs <= nowMs && unansweredVerifications(request, [stored]).length > 0)
     member.job ??= startJob(member, request, occasion);
   const isKept = stored.form ?? stored.before ?? stored.postponed;
   return { verifications: isKept ? [stored] : [], dueMs: member.job?.endMs ?? untilMs };

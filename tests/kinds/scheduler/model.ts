@@ -1,18 +1,18 @@
 /** The only file that knows the scheduler. It keeps what a leader remembers between two steps, as the controller does. */
 import { RevisionEffects } from "../../../packages/kinds/src/controller/releases/revision-effects.ts";
-import { isLatestWithdrawn, statusOf } from "../../../packages/kinds/src/definition/definition-status.ts";
+import { definitionStatusOf, isLatestWithdrawn } from "../../../packages/kinds/src/definition/definition-status.ts";
 import type { KindDefinition } from "../../../packages/kinds/src/definition/kind-definition.ts";
 import { formatKey, instanceLabel } from "../../../packages/kinds/src/definition/names.ts";
 import type { VerificationRequest } from "../../../packages/kinds/src/record/verifications.ts";
-import { comesEarly } from "../../../packages/kinds/src/release/decide/arrival.ts";
-import { revisionFor } from "../../../packages/kinds/src/release/decide/assignment.ts";
+import { arrivesTooEarly } from "../../../packages/kinds/src/release/decide/arrival.ts";
+import { assignedRevisionOf } from "../../../packages/kinds/src/release/decide/assignment.ts";
 import { revisionChangeAfter } from "../../../packages/kinds/src/release/decide/revision-change.ts";
-import { requestsFor, schedule } from "../../../packages/kinds/src/release/decide/schedule.ts";
+import { schedule, verificationRequestsFor } from "../../../packages/kinds/src/release/decide/schedule.ts";
 import { type TreeView, treeViewOf } from "../../../packages/kinds/src/release/decide/tree-view.ts";
-import { type KindWrite, statusesOf } from "../../../packages/kinds/src/release/statuses.ts";
+import { type KindStatusWrite, statusWritesOf } from "../../../packages/kinds/src/release/statuses.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "../../../packages/kinds/src/release/stored/instance.ts";
 import type { KindFacts } from "../../../packages/kinds/src/release/stored/kind.ts";
-import { assignmentOf } from "../../../packages/kinds/src/release/stored/revisions.ts";
+import { revisionAssignmentOf } from "../../../packages/kinds/src/release/stored/revisions.ts";
 import type { Live } from "../support/live.ts";
 import type { KindInput, Leader, Write } from "./seam.ts";
 import { publishedOf } from "./view.ts";
@@ -21,7 +21,9 @@ import { publishedOf } from "./view.ts";
 const graceMs = 5_000;
 
 export function acceptedRevisionOf(definition: Live, published: string, all: readonly Live[]): string {
-  return comesEarly(definition as KindDefinition, all as KindDefinition[]) ? definition.status.revision : published;
+  return arrivesTooEarly(definition as KindDefinition, all as KindDefinition[])
+    ? definition.status.revision
+    : published;
 }
 
 export function newLeader(): Leader {
@@ -31,7 +33,7 @@ export function newLeader(): Leader {
   let informedMs: number | undefined;
 
   function factsOf({ name, definition, instances: objects }: KindInput, nowMs: number): KindFacts {
-    const [{ revision = "", rollout }, isWithdrawn] = [statusOf(definition), isLatestWithdrawn(definition)];
+    const [{ revision = "", rollout }, isWithdrawn] = [definitionStatusOf(definition), isLatestWithdrawn(definition)];
     let memory = memories.get(name);
     if (memory?.effects.revision !== revision || memory.isWithdrawn !== isWithdrawn)
       memory = { effects: new RevisionEffects(revision, rollout), isWithdrawn, recentUntilMs: nowMs + graceMs };
@@ -52,7 +54,8 @@ export function newLeader(): Leader {
 
   return {
     step(kinds, findNamespace, nowMs) {
-      informedMs ??= nowMs + (kinds.some(({ definition }) => statusOf(definition).rollout?.waves) ? graceMs : 0);
+      informedMs ??=
+        nowMs + (kinds.some(({ definition }) => definitionStatusOf(definition).rollout?.waves) ? graceMs : 0);
       const inputOf = (name: string) => kinds.find((each) => each.name === name) as KindInput;
       for (let facts = kinds.map((each) => factsOf(each, nowMs)); ; ) {
         const all = schedule(facts, {
@@ -63,9 +66,9 @@ export function newLeader(): Leader {
         });
         const check = all.map(({ step }) => step).find((step) => step.do === "check");
         if (check === undefined) {
-          const writes = statusesOf(all);
+          const writes = statusWritesOf(all);
           for (const { kind, scheduled } of writes) views.set(kind.name, treeViewOf(kind, scheduled));
-          for (const { kind } of writes) requests.set(kind.name, requestsFor(kind, all));
+          for (const { kind } of writes) requests.set(kind.name, verificationRequestsFor(kind, all));
           const ends = [...memories.values()].map(({ recentUntilMs }) => recentUntilMs - nowMs).filter((ms) => ms > 0);
           const delays = [...writes.flatMap(({ delayMs }) => delayMs ?? []), ...ends];
           return { writes: writes.map(writeOf), delayMs: delays.length > 0 ? Math.min(...delays) : undefined };
@@ -85,7 +88,7 @@ export function newLeader(): Leader {
     revisionFor(instance, { name, definition, revisions }) {
       const { labels: { [instanceLabel]: parentId = "" } = {}, namespace = "" } = instance.metadata;
       const inTree = () => views.get(name)?.revisionOfNew(parentId, namespace);
-      return revisionFor(instance, assignmentOf(definition, revisions), revisions, inTree);
+      return assignedRevisionOf(instance, revisionAssignmentOf(definition, revisions), revisions, inTree);
     },
     requestFor: (key, { name }) => requests.get(name)?.get(key),
     revisionChange: (instance, status, { name, definition }) =>
@@ -93,7 +96,7 @@ export function newLeader(): Leader {
   };
 }
 
-function writeOf({ kind, status, outcome, isStable }: KindWrite): Write {
+function writeOf({ kind, status, outcome, isStable }: KindStatusWrite): Write {
   const { name, latest, completed = [], withdrawn = [] } = kind;
   const earlier = completed.filter((each) => !withdrawn.includes(each) && !(isStable && each === latest));
   return { name, outcome, rollout: status, completedRevisions: isStable ? [...earlier, latest] : earlier };

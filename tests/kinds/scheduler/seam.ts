@@ -5,7 +5,7 @@ import type { KindDefinition } from "../../../packages/kinds/src/definition/kind
 import type { ReconcileOutcome } from "../../../packages/kinds/src/definition/outcome.ts";
 import type { RevisionChange } from "../../../packages/kinds/src/record/revision-change.ts";
 import type { VerificationRequest } from "../../../packages/kinds/src/record/verifications.ts";
-import type { Effects } from "../../../packages/kinds/src/release/stored/kind.ts";
+import type { InstanceEffects } from "../../../packages/kinds/src/release/stored/kind.ts";
 import type { Live } from "../support/live.ts";
 
 export interface StoredKind {
@@ -22,7 +22,7 @@ export interface KindInput extends StoredKind {
   /** Renders these instances with the latest revision. */
   check(keys: readonly string[]): {
     readonly unaffected: ReadonlySet<string>;
-    readonly effects: ReadonlyMap<string, Effects>;
+    readonly effects: ReadonlyMap<string, InstanceEffects>;
     readonly failures: readonly { readonly instance: string; readonly message: string }[];
   };
   /** Whether an instance's last pass under this leader has seen its children and its sibling's Secret as they are. */

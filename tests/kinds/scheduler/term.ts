@@ -1,7 +1,7 @@
 /** One leader's time in office: its caches, its queues and its writes. */
 import { formatTime, jsonEquals } from "@slipway/objects";
 import { conditionsFor } from "../../../packages/kinds/src/instances/conditions.ts";
-import type { Effects } from "../../../packages/kinds/src/release/stored/kind.ts";
+import type { InstanceEffects } from "../../../packages/kinds/src/release/stored/kind.ts";
 import type { Live } from "../support/live.ts";
 import type { Fleet, Member, Watcher } from "./fleet.ts";
 import type { Timing } from "./history.ts";
@@ -214,7 +214,7 @@ function statusAfter({ rollout, completedRevisions, outcome }: Write, { definiti
 
 function check(fleet: Fleet, kind: KindName, config: Code, keys: readonly string[]): ReturnType<KindInput["check"]> {
   const [unaffected, failures] = [new Set<string>(), [] as { instance: string; message: string }[]];
-  const effects = new Map<string, Effects>();
+  const effects = new Map<string, InstanceEffects>();
   for (const key of keys) {
     const tree = fleet.trees.get(key);
     const present = tree?.codes[kind];

@@ -115,7 +115,7 @@ const faults: readonly Fault[] = [
   {
     name: "a stage that waits for its window keeps the next one waiting, although it is proved",
     file: "kinds/src/release/decide/stages.ts",
-    text: "!comesLater(each) || wouldTry(each, unproved)",
+    text: "!isAtSelfOpeningGate(each) || wouldTry(each, unproved)",
     becomes: "true",
     breaks: "a rollout ends, or says why not",
     history: {
@@ -166,7 +166,7 @@ const faults: readonly Fault[] = [
   {
     name: "an instance does not wait for the one that it nests",
     file: "kinds/src/release/decide/waves.ts",
-    text: "lagging.map(nextInTree)",
+    text: "lagging.map(nextMembersToMove)",
     becomes: "lagging.map((some) => some.slice(0, 1))",
     breaks: "inner instances go first",
     history: { timing: 1, steps: [nestsVault, ["release both kinds", { isInnerFirst: true, gapMs: 0 }, 0]] },
@@ -418,7 +418,7 @@ const faults: readonly Fault[] = [
   {
     name: "any later edit gives up the replicas that an undo has kept",
     file: "kinds/src/instances/plan/weigh-render.ts",
-    text: "isAlreadyKept(live, consequence.to)",
+    text: "areReplicasAlreadyKept(live, consequence.to)",
     becomes: "false",
     breaks: "a replica keeps its claims",
     history: onDisk(false, reviseAndUndo({ shards: 4 }), rest, editDisk({ layout: "moved" })),

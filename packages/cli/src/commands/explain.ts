@@ -87,9 +87,11 @@ async function inCluster(target: Reference, flags: ExplainFlags, host: CliHost):
 async function warnIfUnattended(object: KubernetesObject, client: KubeClient, host: CliHost): Promise<void> {
   const observed = numberAt(object, "status", "observedGeneration");
   if (observed === undefined || observed === object.metadata.generation) return;
-  const { explainUnattended } = await import("@slipway/kinds/operations");
+  const { explainUnattendedInstance } = await import("@slipway/kinds/operations");
   // This only adds detail, and a tenant may not read what it needs.
-  const fact = await explainUnattended(object, client, host.server.now(), host.interrupted).catch(() => undefined);
+  const fact = await explainUnattendedInstance(object, client, host.server.now(), host.interrupted).catch(
+    () => undefined,
+  );
   if (fact !== undefined) host.stderr.write(`warning: ${fact}\n`);
 }
 

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { describeKind, findKindModules, isKindModule } from "@slipway/inputs";
-import { healthChecksFor, type KindDefinition } from "@slipway/kinds/definitions";
+import { argoHealthChecksFor, type KindDefinition } from "@slipway/kinds/definitions";
 import { formatYamlStream } from "@slipway/objects";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
@@ -12,7 +12,7 @@ export async function printHealthChecks(paths: readonly string[], host: CliHost)
   const kinds: KindDefinition["spec"][] = [];
   for (const module of paths.flatMap((path) => modulesAt(path, host.cwd)))
     kinds.push((await describeKind(module, host)).definition.spec);
-  host.stdout.write(formatYamlStream([{ data: healthChecksFor(kinds) }]));
+  host.stdout.write(formatYamlStream([{ data: argoHealthChecksFor(kinds) }]));
   return exitCodes.success;
 }
 

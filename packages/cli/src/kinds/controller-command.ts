@@ -3,8 +3,8 @@ import { hostname } from "node:os";
 import { hostWithTimers, runAsLeader } from "@slipway/controller";
 import { leases } from "@slipway/controller/kinds";
 import { connect } from "@slipway/deploy/node";
-import { KindsController, type Transition } from "@slipway/kinds/controller";
-import { controllerLease, holderIdentity } from "@slipway/kinds/definitions";
+import { KindsController, type StatusTransition } from "@slipway/kinds/controller";
+import { controllerLease, leaseHolderIdentity } from "@slipway/kinds/definitions";
 import { asControllerAccount, printable, setUpController } from "@slipway/kinds/operations";
 import { ControllerMetrics, serveProbes } from "@slipway/kinds/probes";
 import { createRenderer } from "@slipway/kinds/sandbox";
@@ -43,7 +43,7 @@ export async function runKindsController(flags: ControllerFlags, cli: CliHost): 
   const holder = textAt(await client.get({ ...leases, ...controllerLease }, { signal }), "spec", "holderIdentity");
   const host = hostWithTimers(server);
   const { onPass, onError } = metrics;
-  const onTransition = ({ definition, instance, ...rest }: Transition): void =>
+  const onTransition = ({ definition, instance, ...rest }: StatusTransition): void =>
     instance === undefined
       ? record("Definition changed state", { definition, ...rest })
       : record("Instance changed state", { definition, instance, ...rest });
@@ -79,7 +79,7 @@ export async function runKindsController(flags: ControllerFlags, cli: CliHost): 
     host,
     lease: controllerLease,
     lagMs: performance.now() - setUpMs,
-    identity: holderIdentity(`${hostname()}_${server.uuid()}`, slipwayVersion),
+    identity: leaseHolderIdentity(`${hostname()}_${server.uuid()}`, slipwayVersion),
   });
   cli.stdout.write(`Slipway controller, with /healthz, /readyz and /metrics on ${probes.url}\n`);
   await aborted(signal);

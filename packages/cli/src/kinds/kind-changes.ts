@@ -7,7 +7,7 @@ import { type KindDefinition, kindDefinitionKind } from "@slipway/kinds/definiti
 import {
   assertFormatsServed,
   assertKindsServed,
-  describeSettings,
+  describeSettingChanges,
   followRollout,
   isKindDefinition,
   printable,
@@ -108,7 +108,7 @@ export async function previewKinds(
     const onProgress = printingCounts(definition.spec.kind, host);
     previewed.unshift({
       definition,
-      withoutWaves: await describeSettings(definition, objects, lister, signal),
+      withoutWaves: await describeSettingChanges(definition, objects, lister, signal),
       gains: await readGains(definition.metadata.name ?? "", objects, client, signal),
       preview: await previewKind(definition, planning, renderer, {
         signal,

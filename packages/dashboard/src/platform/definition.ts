@@ -1,4 +1,4 @@
-import { kindPhaseOf, type ReleaseView, stateOf, statusOf } from "@slipway/kinds/release";
+import { definitionStatusOf, kindPhaseOf, type ReleaseView, stateOf } from "@slipway/kinds/release";
 import { conditionOf, type KubernetesObject, textAt, valueAt } from "@slipway/objects";
 import type { State } from "../shell/parts.tsx";
 
@@ -36,7 +36,7 @@ export function healthOfPhase(phase: ReleaseView["phase"], gate = ""): Omit<Heal
 /** What the conditions of a KindDefinition or an ApplicationDefinition say. */
 export function healthOf(definition: KubernetesObject): Health {
   if (valueAt(definition, "spec", "application") !== undefined) return healthOfApplication(definition);
-  const gate = statusOf(definition).rollout?.gate?.reason;
+  const gate = definitionStatusOf(definition).rollout?.gate?.reason;
   return { ...healthOfPhase(kindPhaseOf(definition), gate), message: stateOf(definition).message };
 }
 

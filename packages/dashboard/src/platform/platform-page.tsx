@@ -1,4 +1,4 @@
-import { kindPhaseOf, lastCompleted, statusOf } from "@slipway/kinds/release";
+import { definitionStatusOf, kindPhaseOf, lastCompletedRevision } from "@slipway/kinds/release";
 import { type KubernetesObject, textAt } from "@slipway/objects";
 import { listIfAvailable } from "../shell/account.ts";
 import { Badge, Empty, Failure, Heading, Pending, Section } from "../shell/parts.tsx";
@@ -53,7 +53,7 @@ export function PlatformPage({ namespace }: { namespace: string }) {
               {kinds.map((definition) => {
                 const { name = "" } = definition.metadata;
                 const isUndone = kindPhaseOf(definition) === "Withdrawn";
-                const { revision, instances = 0, updatedInstances = 0 } = statusOf(definition);
+                const { revision, instances = 0, updatedInstances = 0 } = definitionStatusOf(definition);
                 return (
                   <tr key={name}>
                     <td>
@@ -62,7 +62,7 @@ export function PlatformPage({ namespace }: { namespace: string }) {
                     </td>
                     <td>{badge(definition)}</td>
                     <td class="wide">
-                      <code>{isUndone ? lastCompleted(definition) : revision}</code>
+                      <code>{isUndone ? lastCompletedRevision(definition) : revision}</code>
                     </td>
                     <td>
                       {instances === 0 || (isUndone && updatedInstances === 0) ? (

@@ -1,4 +1,4 @@
-import type { HistoryRow, Offer, ReleaseReading } from "@slipway/kinds/release";
+import type { HistoryRow, OfferedAction, ReleaseReading } from "@slipway/kinds/release";
 import { listFirst } from "@slipway/objects/internal";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { request } from "../api.ts";
@@ -11,7 +11,7 @@ const styles = { approve: "button primary", pause: "button", resume: "button", u
 const treesNamed = 30;
 
 /** An action, with the release as it was shown at that moment. */
-type Choice = Offer & ReleaseReading;
+type Choice = OfferedAction & ReleaseReading;
 
 /** The buttons that apply to a release, and for which the user has the right. */
 export function RolloutActions({ reading, onChange }: { reading: ReleaseReading; onChange(): void }) {
@@ -30,7 +30,7 @@ export function RolloutActions({ reading, onChange }: { reading: ReleaseReading;
   );
 }
 
-function ActionButton({ action, name, isWithdrawn, onClick }: Offer & { onClick(): void }) {
+function ActionButton({ action, name, isWithdrawn, onClick }: OfferedAction & { onClick(): void }) {
   const { value: [onDefinition, onStatus] = [] } = useLoaded(name, (signal) => {
     const patch = { verb: "patch", group: "kinds.slipway", resource: "kinddefinitions", name };
     return Promise.all([may(patch, signal), may({ ...patch, subresource: "status" }, signal)]);

@@ -1,5 +1,5 @@
 /** The kinds that a platform offers, as far as the user may know them. */
-import { kindDefinitionKind, namingOf, readCatalogNote } from "@slipway/kinds/definitions";
+import { kindDefinitionKind, nameRulesOf, readCatalogNote } from "@slipway/kinds/definitions";
 import { readSpecNames } from "@slipway/kinds/renames";
 import {
   type ApiResource,
@@ -88,7 +88,7 @@ function fromModule(definition: KubernetesObject): Described {
     icon: textAt(spec, "catalog", "icon"),
     schema: isServedAsIs ? objectAt(spec, "schema", "spec") : undefined,
     ...(isServedAsIs && { protectedBy: textAt(spec, "protectedBy") || undefined }),
-    ...(isServedAsIs && namingOf(objectAt(spec, "schema", "name"))),
+    ...(isServedAsIs && nameRulesOf(objectAt(spec, "schema", "name"))),
     credentials: textsAt(spec, "credentials"),
   };
 }

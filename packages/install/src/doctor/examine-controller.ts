@@ -10,7 +10,7 @@ import {
   type KindDefinition,
   kindDefinitionKind,
   kindsNamespace,
-  versionOfHolder,
+  versionOfLeaseHolder,
 } from "@slipway/kinds/definitions";
 import {
   countInstances,
@@ -152,7 +152,7 @@ async function checkConditions({ metadata, spec }: KindDefinition, client: KubeC
 async function checkVersion({ client, now, version }: Installation): Promise<Finding[]> {
   const lease = await client.get(leaseRef);
   if (version === undefined || lease === undefined || !hasLeader(lease, now)) return [];
-  const named = versionOfHolder(textAt(lease, "spec", "holderIdentity"));
+  const named = versionOfLeaseHolder(textAt(lease, "spec", "holderIdentity"));
   // The controller of `slipway dev` is part of its server.
   const embedded = named ? undefined : /-slipway\.(.+)/.exec((await serverVersionOf(client, {})) ?? "")?.[1];
   const running = printable(named ?? embedded ?? unnamedVersion);

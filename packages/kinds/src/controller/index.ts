@@ -1,9 +1,9 @@
 /** Runs the kinds of a cluster, and previews, undoes and resumes their rollouts. */
 
 export { controllerName, controllerObjects } from "../definition/controller-objects.ts";
-export { withdrawnOf } from "../definition/definition-status.ts";
+export { withdrawnRevisionsOf } from "../definition/definition-status.ts";
 export { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../definition/kind-definition.ts";
-export type { Transition } from "../instances/transition.ts";
+export type { StatusTransition } from "../instances/transition.ts";
 export { approveRollout, pauseRollout, resumeRollout, undoRollout } from "../operations/change-rollout.ts";
 export { findRevision, revisionOf } from "../operations/read-revisions.ts";
 export { findSync, type KindSync } from "../preview/definitions/find-sync.ts";

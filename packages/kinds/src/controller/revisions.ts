@@ -1,15 +1,15 @@
 import { type CachedClient, controllerRef, hasReason } from "@slipway/controller";
 import { controllerRevisions, customResourceDefinitions } from "@slipway/controller/kinds";
 import { jsonEquals, type KubernetesObject, textAt } from "@slipway/objects";
-import { declaredAnnotation, declaredBy, formatDeclared } from "../definition/declared.ts";
+import { declarationOfSpec, declaredAnnotation, formatDeclaration } from "../definition/declared.ts";
 import { hashOf } from "../definition/hash.ts";
 import { type KindDefinition, kindsNamespace } from "../definition/kind-definition.ts";
-import { controllerManager, kindLabel } from "../definition/names.ts";
+import { controllerFieldManager, kindLabel } from "../definition/names.ts";
 import { isSameCode } from "../definition/packed-code.ts";
-import { keptRevisions, type Revision } from "../definition/revision.ts";
+import { minKeptRevisions, type Revision } from "../definition/revision.ts";
 import { capabilitiesFor } from "../instances/render/revision-capabilities.ts";
 import { readRevision, revisionNumberOf } from "../operations/read-revisions.ts";
-import { assignmentOf, type KindRevisions } from "../release/stored/revisions.ts";
+import { type KindRevisions, revisionAssignmentOf } from "../release/stored/revisions.ts";
 
 /** The stored revisions of a definition, the newest last. */
 export function storedRevisions(definitionName: string, cluster: CachedClient): readonly KubernetesObject[] {
@@ -46,7 +46,7 @@ export async function saveRevision(
   }
   if (stored.some(({ metadata }) => metadata.name === revision.name)) return;
   const labels = { [kindLabel]: hashOf(name) };
-  const annotations = { [declaredAnnotation]: formatDeclared(declaredBy(definition.spec)) };
+  const annotations = { [declaredAnnotation]: formatDeclaration(declarationOfSpec(definition.spec)) };
   const capabilities = definition.spec.charts && (await capabilitiesFor(revision, cluster));
   const body = {
     apiVersion: "apps/v1",
@@ -56,7 +56,9 @@ export async function saveRevision(
     data: { format: definition.spec.format, ...revision.code, ...(capabilities && { capabilities }) },
   };
   // The bytes of `data` are immutable, and a patch encodes them anew. Unlike a create, an apply stores them in that encoding.
-  cluster.objects(controllerRevisions).wrote(await client.apply(body, { fieldManager: controllerManager, signal }));
+  cluster
+    .objects(controllerRevisions)
+    .wrote(await client.apply(body, { fieldManager: controllerFieldManager, signal }));
 }
 
 /** Deletes the revisions that are neither recent nor in use. */
@@ -65,7 +67,7 @@ export async function forgetRevisions(
   inUse: ReadonlySet<string>,
   cluster: CachedClient,
 ): Promise<void> {
-  const old = storedRevisions(definitionName, cluster).slice(0, -keptRevisions);
+  const old = storedRevisions(definitionName, cluster).slice(0, -minKeptRevisions);
   for (const each of old) if (!inUse.has(each.metadata.name ?? "")) await cluster.delete(each);
 }
 
@@ -80,5 +82,5 @@ export function loadRevisions(definition: KubernetesObject, cluster: CachedClien
   const revisions = new Map(
     stored.flatMap((each) => readRevision(each) ?? []).map((each) => [each.name, withLines(each)]),
   );
-  return { ...assignmentOf(definition, [...revisions.keys()]), revisions };
+  return { ...revisionAssignmentOf(definition, [...revisions.keys()]), revisions };
 }

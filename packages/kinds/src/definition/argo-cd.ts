@@ -28,7 +28,9 @@ return { status = health, message = ready.message, deletionMessage = ready.messa
 `;
 
 /** The entries of the ConfigMap `argocd-cm` that give the health of all definitions, and of the instances of these kinds. */
-export function healthChecksFor(kinds: readonly Pick<KindSpec, "group" | "kind">[]): Readonly<Record<string, string>> {
+export function argoHealthChecksFor(
+  kinds: readonly Pick<KindSpec, "group" | "kind">[],
+): Readonly<Record<string, string>> {
   return Object.fromEntries(
     [kindDefinitionKind, ...kinds].map(({ group, kind }) => [
       `resource.customizations.health.${group}_${kind}`,

@@ -23,7 +23,7 @@ const maxIconLength = 32 * 1024;
 /** Returns the fields to add to the root of a kind's schema. */
 export function catalogNoteOf({ catalog, columns = [], protectedBy, schema }: Partial<KindSpec>): JsonObject {
   const [category, icon] = [textAt(catalog, "category"), textAt(catalog, "icon")];
-  const naming = namingOf(schema?.name);
+  const naming = nameRulesOf(schema?.name);
   if (![category, icon, columns.length, protectedBy, ...Object.values(naming)].some(Boolean)) return {};
   const note: CatalogNote = {
     category,
@@ -36,7 +36,7 @@ export function catalogNoteOf({ catalog, columns = [], protectedBy, schema }: Pa
 }
 
 /** What a form needs to know about the schema of a kind's names. */
-export function namingOf(schema: JsonObject | undefined): Pick<CatalogNote, "fixedName" | "nameDescription"> {
+export function nameRulesOf(schema: JsonObject | undefined): Pick<CatalogNote, "fixedName" | "nameDescription"> {
   const names = textsAt(schema, "enum");
   return {
     fixedName: names.length === 1 ? names[0] : undefined,

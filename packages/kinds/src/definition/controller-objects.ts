@@ -13,11 +13,11 @@ export const controllerLease: Place = { namespace: kindsNamespace, name: control
  * How a controller names itself in the Lease. Its version is part of the name, because an older controller that takes
  * the Lease over replaces the name, but would keep an annotation.
  */
-export function holderIdentity(name: string, version: string): string {
+export function leaseHolderIdentity(name: string, version: string): string {
   return `${name}_v${version}`;
 }
 
-export function versionOfHolder(identity: string): string | undefined {
+export function versionOfLeaseHolder(identity: string): string | undefined {
   return /_v(\d+\.\d+\.\d+[\w.+-]*)$/.exec(identity)?.[1];
 }
 

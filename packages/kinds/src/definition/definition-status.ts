@@ -127,7 +127,7 @@ export interface RolloutGate extends JsonObject {
 /** On a definition: the revision that `slipway dev` has published on a save. It waits at no gate. */
 export const savedAnnotation = "slipway/saved-revision";
 
-export function statusOf(definition: KubernetesObject | undefined): DefinitionStatus {
+export function definitionStatusOf(definition: KubernetesObject | undefined): DefinitionStatus {
   return objectAt(definition, "status"); // its schema is in the CRD
 }
 
@@ -135,9 +135,9 @@ export function statusOf(definition: KubernetesObject | undefined): DefinitionSt
 export const withdrawnAnnotation = "slipway/withdrawn";
 
 export function isLatestWithdrawn(definition: KubernetesObject): boolean {
-  return withdrawnOf(definition).includes(statusOf(definition).revision ?? "");
+  return withdrawnRevisionsOf(definition).includes(definitionStatusOf(definition).revision ?? "");
 }
 
-export function withdrawnOf({ metadata }: KubernetesObject): readonly string[] {
+export function withdrawnRevisionsOf({ metadata }: KubernetesObject): readonly string[] {
   return metadata.annotations?.[withdrawnAnnotation]?.split(",").filter(Boolean) ?? [];
 }

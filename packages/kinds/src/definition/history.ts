@@ -20,7 +20,7 @@ const maxTextLength = 300;
 export const undoneAnnotation = "slipway/undone";
 
 /** Who has done something when. The controller's own entries have only the time. */
-export type Origin = {
+export type HistoryStamp = {
   /** The time in RFC 3339, by the clock of whoever has written the entry. */
   readonly time: string;
   /** The user, as the cluster has named them. */
@@ -30,7 +30,7 @@ export type Origin = {
   readonly isClean?: boolean | undefined;
 };
 
-export type HistoryEntry = Origin & {
+export type HistoryEntry = HistoryStamp & {
   readonly event: "published" | "approved" | "paused" | "stopped" | "resumed" | "undone" | "completed";
   /** The revisions that the event is about. For an approval, they may be those of nested kinds. */
   readonly revisions: readonly string[];
@@ -38,7 +38,7 @@ export type HistoryEntry = Origin & {
 };
 
 /** The entries of a kind's history, the oldest first. A history of a newer format has none. */
-export function entriesOf(definition: KubernetesObject): readonly HistoryEntry[] {
+export function historyEntriesOf(definition: KubernetesObject): readonly HistoryEntry[] {
   const history = objectAt(definition, "status", "history");
   if (isNewer(history)) return [];
   const entries = objectsAt(history, "entries").map(readEntry);
@@ -60,7 +60,7 @@ export function formatHistory(definition: KubernetesObject, entries: readonly Hi
 export function newHistoryEntry(
   event: HistoryEntry["event"],
   revisions: readonly string[],
-  origin: Origin,
+  origin: HistoryStamp,
   message = "",
 ): HistoryEntry {
   const short = message.length > maxTextLength ? `${message.slice(0, maxTextLength - 1).toWellFormed()}…` : message;

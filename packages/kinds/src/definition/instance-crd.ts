@@ -29,7 +29,7 @@ const renamesAnnotation = "slipway/renames";
 export function instanceCrd(spec: KindSpec, present?: KubernetesObject): KubernetesObject {
   const { group, version, kind, plural, scope, schema, columns = [], catalog } = spec;
   const { formerVersions = [], renamed = [], shortNames, categories, scale } = spec;
-  const specSchema = servedSchema(schema.spec, renamed, present && servedBy(present).specSchema);
+  const specSchema = servedSchema(schema.spec, renamed, present && instancesServedBy(present).specSchema);
   // `required` and rules would apply to a status that the code has not written yet.
   const status = {
     type: "object",
@@ -111,7 +111,7 @@ function renamesOf(crd: KubernetesObject | undefined): readonly Rename[] {
 const resolvers = new WeakMap<KubernetesObject, SpecResolver>();
 
 export function specResolverOf(crd: KubernetesObject): SpecResolver {
-  const resolver = resolvers.get(crd) ?? new SpecResolver(servedBy(crd).specSchema, renamesOf(crd));
+  const resolver = resolvers.get(crd) ?? new SpecResolver(instancesServedBy(crd).specSchema, renamesOf(crd));
   resolvers.set(crd, resolver);
   return resolver;
 }
@@ -127,7 +127,7 @@ export interface ServedInstances {
   readonly specSchema: JsonObject;
 }
 
-export function servedBy(crd: KubernetesObject): ServedInstances {
+export function instancesServedBy(crd: KubernetesObject): ServedInstances {
   const version = objectsAt(crd, "spec", "versions").find(({ storage }) => storage === true);
   return {
     kind: {

@@ -7,7 +7,7 @@ export const kindLabel = "slipway/kind";
 /** The label that says which instance a child belongs to. */
 export const instanceLabel = "slipway/instance";
 /** The label on the Secret with an instance's generated values. That Secret is no child, so that nothing prunes it. */
-export const secretLabel = "slipway/secrets-of";
+export const generatedSecretLabel = "slipway/secrets-of";
 /** On the generated Secret during an adoption: the keys whose values the user has chosen, separated by commas. */
 export const seededAnnotation = "slipway/seeded";
 
@@ -15,7 +15,7 @@ export const seededAnnotation = "slipway/seeded";
 export const simulatedAnnotation = "slipway/simulated";
 
 /** The manager of what the controller writes as itself. */
-export const controllerManager = "slipway-controller";
+export const controllerFieldManager = "slipway-controller";
 
 /** The key of an instance: `shop/web`, or `web` if it is cluster-scoped. */
 export function formatKey({
@@ -25,7 +25,7 @@ export function formatKey({
   return namespace === "" ? name : `${namespace}/${name}`;
 }
 
-export function parseKey(key: string): NamespacedName {
+export function parseInstanceKey(key: string): NamespacedName {
   const slash = key.indexOf("/");
   return { namespace: key.slice(0, Math.max(slash, 0)), name: key.slice(slash + 1) };
 }

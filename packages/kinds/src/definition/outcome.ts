@@ -23,7 +23,7 @@ export type ReconcileOutcome = { readonly message: string } & (
   | { readonly state: "paused"; readonly reason: "Paused" }
 );
 
-export type Reason = ReconcileOutcome["reason"];
+export type OutcomeReason = ReconcileOutcome["reason"];
 
 export function stalled(reason: StallReason, message: string): ReconcileOutcome {
   return { state: "stalled", reason, message };

@@ -77,7 +77,7 @@ export const protectionObjects: readonly KubernetesObject[] = [
   },
 ];
 
-export function servesProtection(kinds: readonly ApiResource[]): boolean {
+export function servesProtectionPolicy(kinds: readonly ApiResource[]): boolean {
   return kinds.some((each) => each.group === group && each.version === version && each.kind === protectionBinding.kind);
 }
 

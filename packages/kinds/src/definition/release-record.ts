@@ -50,7 +50,10 @@ export type ReleaseRecord = {
   readonly mends?: readonly PossibleFix[] | undefined;
   /** The instances in the trees that any kind of the release has skipped. */
   readonly skipped?: readonly string[] | undefined;
-  /** For each completed revision of another kind that is in use, the revision of this kind that was last stable beside it. */
+  /**
+   * Maps a completed revision of another kind to the last revision of this kind that was stable at the same time. A new instance in a
+   * tree that still runs the former gets the latter, so that the tree's code fits together.
+   */
   readonly beside?: Readonly<Record<string, string>> | undefined;
 };
 

@@ -1,5 +1,5 @@
 import type { KindCode } from "./kind-definition.ts";
-import type { Rights } from "./rights.ts";
+import type { KindRights } from "./rights.ts";
 
 /** One version of a kind's code. It is stored as a ControllerRevision. */
 export interface Revision {
@@ -7,8 +7,8 @@ export interface Revision {
   readonly name: string;
   readonly code: KindCode;
   /** The rights that the revision was published with. Only a stored revision has them, and only the present definition grants any. */
-  readonly rights?: Rights | undefined;
+  readonly rights?: KindRights | undefined;
 }
 
 /** How many revisions are always kept. Older ones stay only while they are in use. */
-export const keptRevisions = 10;
+export const minKeptRevisions = 10;

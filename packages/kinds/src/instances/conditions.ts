@@ -14,7 +14,7 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { metadataPatch, shortenAroundRemedies } from "@slipway/objects/facts";
-import { controllerManager } from "../definition/names.ts";
+import { controllerFieldManager } from "../definition/names.ts";
 import type { ReconcileOutcome } from "../definition/outcome.ts";
 
 const maxMessageLength = 4_000;
@@ -61,7 +61,7 @@ export async function writeStatus(
   ] as const;
   try {
     const ref = { ...refOf(object), subresource: "status" };
-    return await client.patch(ref, operations, { fieldManager: controllerManager, signal });
+    return await client.patch(ref, operations, { fieldManager: controllerFieldManager, signal });
   } catch (error) {
     if (hasReason(error, "NotFound")) return undefined;
     throw error;
@@ -69,7 +69,7 @@ export async function writeStatus(
 }
 
 /** Whether a write was refused for the object's size. kube-apiserver passes etcd's refusals on without a reason. */
-export function isTooLarge(error: unknown): boolean {
+export function isObjectTooLarge(error: unknown): boolean {
   if (!ApiStatusError.isApiStatusError(error)) return false;
   return (
     error.status.code === 413 ||
@@ -89,5 +89,5 @@ export async function setFinalizer(
   if (present.includes(finalizer) === isWanted) return object;
   const value = isWanted ? [...present, finalizer] : present.filter((each) => each !== finalizer);
   const operations = metadataPatch(object, { finalizers: value });
-  return client.patch(refOf(object), operations, { fieldManager: controllerManager, signal });
+  return client.patch(refOf(object), operations, { fieldManager: controllerFieldManager, signal });
 }

@@ -8,12 +8,12 @@ import { type ChildRecords, indexChildren, recordedChildren } from "../record/ch
 import type { VerificationRequest } from "../record/verifications.ts";
 import type { WasNameFree } from "./cache/free-names.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
-import { type Asker, type Cause, causeOf } from "./cause/pass-cause.ts";
+import { type ChangeAsker, type PassCause, passCauseOf } from "./cause/pass-cause.ts";
 import { InstanceWriter } from "./cluster/instance-writer.ts";
-import { type Rendered, renderInstance } from "./render/render-instance.ts";
+import { type InstanceRender, renderInstance } from "./render/render-instance.ts";
 import type { RenderRequest } from "./render/render-request.ts";
 import { restoredChildren } from "./restore/backup-record.ts";
-import { isSecretOf } from "./secrets/generated-secret.ts";
+import { isGeneratedSecretOf } from "./secrets/generated-secret.ts";
 
 /** What differs between a pass, a preview and a deletion. */
 interface PassOptions {
@@ -36,7 +36,7 @@ interface PassOptions {
   /** Whether to dry-run new children too. A pass finds out by creating them. @default false */
   readonly checksCreations?: boolean | undefined;
   /** Who asks for the change. It is present only in a preview, which looks for all consequences. */
-  readonly preview?: { readonly asker: Asker } | undefined;
+  readonly preview?: { readonly asker: ChangeAsker } | undefined;
   /** The writer of the instance's metadata. @default a new one */
   readonly writer?: InstanceWriter;
   /** The verifications that a release asks for. It is absent until a new leader has read the instance's release. */
@@ -49,7 +49,7 @@ export interface RequestedVerifications {
   readonly latest: Revision | undefined;
 }
 
-export interface UpcomingValues {
+export interface UpcomingUniqueValues {
   /** By child, the values that only the instance's next revision marks. */
   readonly upcoming: ReadonlyMap<ObjectKey, readonly string[]>;
   /** The revisions whose marks of `unique` the pass knows. */
@@ -58,16 +58,16 @@ export interface UpcomingValues {
 
 /** What every step has at hand once an instance is rendered. `cached` leaves out the generated Secret. */
 export interface PassContext extends RenderRequest, PassOptions {
-  readonly rendered: Rendered;
+  readonly rendered: InstanceRender;
   readonly kind: RunningKind;
   /** A client with the kind's own rights. */
   readonly client: KubeClient;
   /** What the previous pass, or a backup, has recorded about the children. */
   readonly recorded: ChildRecords;
-  readonly cause: Cause;
+  readonly cause: PassCause;
   readonly writer: InstanceWriter;
   /** The unique values that the next revision marks. It is absent in a preview, which takes no values. */
-  readonly upcomingValues?: UpcomingValues | undefined;
+  readonly upcomingValues?: UpcomingUniqueValues | undefined;
   /** The server's answers to the writes so far. */
   readonly written: KubernetesObject[];
   readonly concurrency: number;
@@ -75,9 +75,9 @@ export interface PassContext extends RenderRequest, PassOptions {
   readonly signal: AbortSignal;
 }
 
-export function createContext(
+export function createPassContext(
   request: RenderRequest,
-  rendered: Rendered,
+  rendered: InstanceRender,
   kind: RunningKind,
   options: PassOptions,
 ): PassContext {
@@ -92,26 +92,26 @@ export function createContext(
     rendered,
     kind,
     client: childClient,
-    cached: cached.filter((object) => !isSecretOf(parent, object)),
+    cached: cached.filter((object) => !isGeneratedSecretOf(parent, object)),
     recorded: indexChildren([...recordedChildren(instance), ...restoredChildren(instance, rendered, kind)]),
-    cause: causeOf(instance, revision.name, rendered, kind.state.definition),
+    cause: passCauseOf(instance, revision.name, rendered, kind.state.definition),
     written: [],
     host: { now: host.now, random: Math.random, sleep: (ms) => pause(ms, signal) },
     signal,
   };
 }
 
-export function noteWritten(object: KubernetesObject, { kind, written }: PassContext): void {
+export function noteWrittenObject(object: KubernetesObject, { kind, written }: PassContext): void {
   kind.children.wrote(object);
   written.push(object);
 }
 
 /** Renders an instance outside its own pass. Returns the outcome instead if the render fails. */
-export async function renderContext(
+export async function renderOutsidePass(
   request: RenderRequest,
   kind: RunningKind,
   options: PassOptions,
 ): Promise<PassContext | ReconcileOutcome> {
   const rendered = await renderInstance(request, kind);
-  return "state" in rendered ? rendered : createContext(request, rendered, kind, options);
+  return "state" in rendered ? rendered : createPassContext(request, rendered, kind, options);
 }

@@ -2,24 +2,24 @@ import { isLostRace, WorkQueue } from "@slipway/controller";
 import { type Reader, readingOnce, storedFindingsOf } from "@slipway/deploy/engine";
 import { conditionOf, formatJson, jsonEquals, type KubernetesObject, memberAt, textAt } from "@slipway/objects";
 import { storesFindings } from "../definition/instance-crd.ts";
-import { instanceLabel, parseKey } from "../definition/names.ts";
-import type { Reason } from "../definition/outcome.ts";
+import { instanceLabel, parseInstanceKey } from "../definition/names.ts";
+import type { OutcomeReason } from "../definition/outcome.ts";
 import type { Finding } from "../record/findings.ts";
-import { instanceIdOf, parentOf } from "../record/parent.ts";
+import { instanceAsParent, instanceIdOf } from "../record/parent.ts";
 import type { VerificationRequest } from "../record/verifications.ts";
-import { nextRevisionOf, revisionFor } from "../release/decide/assignment.ts";
+import { assignedRevisionOf, nextRevisionOf } from "../release/decide/assignment.ts";
 import type { TreeView } from "../release/decide/tree-view.ts";
 import { hasUnseenEdit } from "../release/stored/instance.ts";
 import type { KindRevisions } from "../release/stored/revisions.ts";
 import { openWaveOf } from "../release/stored/rollout-status.ts";
 import { ContestedFields } from "./apply/contested-fields.ts";
-import { FreeNames } from "./cache/free-names.ts";
-import { unpack } from "./cache/packed-object.ts";
+import { FreeChildNames } from "./cache/free-names.ts";
+import { unpackObject } from "./cache/packed-object.ts";
 import type { PassInputs } from "./cache/pass-cache.ts";
-import { readAhead } from "./cache/read-ahead.ts";
-import { type KindOptions, type KindState, RunningKind } from "./cache/running-kind.ts";
+import { preloadChildren } from "./cache/read-ahead.ts";
+import { type KindState, RunningKind, type RunningKindOptions } from "./cache/running-kind.ts";
 import { SeenDeletions } from "./cache/seen-deletions.ts";
-import { announceCollected } from "./deletion/deleted-data.ts";
+import { announceCollectedChildren } from "./deletion/deleted-data.ts";
 import { sweepLeftovers } from "./deletion/sweep.ts";
 import { InstanceMemories } from "./instance-memory.ts";
 import type { InstancePass } from "./instance-pass.ts";
@@ -28,10 +28,10 @@ import { type DeclinedUndo, declineUndo, dueReturnOf } from "./plan/decline-undo
 import { type InstanceReport, reportInstance } from "./report-instance.ts";
 import { formatFindings } from "./status/store-findings.ts";
 import { delayAfterFailure, delayWhileWaiting, waitedMsOf } from "./timing.ts";
-import { findTransition, type Transition } from "./transition.ts";
+import { findStatusTransition, type StatusTransition } from "./transition.ts";
 import { nextMarkingRevision } from "./unique/upcoming-values.ts";
 
-export interface InstanceControllerOptions extends KindOptions {
+export interface InstanceControllerOptions extends RunningKindOptions {
   readonly workers: number;
   /** Called with the key of an instance that has changed, and without one when the state of a watch has. */
   readonly onChange: (key?: string) => void;
@@ -42,8 +42,8 @@ export interface InstanceControllerOptions extends KindOptions {
   /** Says why an instance does not leave its withdrawn revision, for the sake of its tree. @default all do */
   readonly guardUndo?: ((instance: KubernetesObject) => Promise<Finding | undefined>) | undefined;
   readonly onMarked: (child: KubernetesObject) => void;
-  readonly onPass: ((reason: Reason, seconds: number) => void) | undefined;
-  readonly onTransition?: ((transition: Transition) => void) | undefined;
+  readonly onPass: ((reason: OutcomeReason, seconds: number) => void) | undefined;
+  readonly onTransition?: ((transition: StatusTransition) => void) | undefined;
   readonly onError?: ((definition: string) => void) | undefined;
 }
 
@@ -75,7 +75,7 @@ export class InstanceController implements AsyncDisposable {
   readonly #queue: WorkQueue;
   readonly #memories = new InstanceMemories();
   readonly #deletions = new SeenDeletions();
-  readonly #freeNames: FreeNames;
+  readonly #freeNames: FreeChildNames;
   /** The edited instances, which alone get passes while the watches are listing. */
   readonly #early = new Set<string>();
   #assigned: KindRevisions;
@@ -121,7 +121,7 @@ export class InstanceController implements AsyncDisposable {
         options.onChange();
       },
     });
-    this.#freeNames = new FreeNames(this.kind);
+    this.#freeNames = new FreeChildNames(this.kind);
     this.kind.instances.onChange((key, packed) => {
       this.#deletions.note(key, packed, this.kind);
       this.#memories.noteInstance(key, this.kind);
@@ -167,7 +167,7 @@ export class InstanceController implements AsyncDisposable {
   /** An instance's objects, with only their names and versions readable. */
   childrenOf(key: string): readonly KubernetesObject[] {
     const instance = this.kind.instances.packed(key);
-    return instance === undefined ? [] : this.kind.children.packedOf(parentOf(instance, this.kind.name));
+    return instance === undefined ? [] : this.kind.children.packedOf(instanceAsParent(instance, this.kind.name));
   }
 
   showTrees(trees: TreeView): void {
@@ -247,16 +247,17 @@ export class InstanceController implements AsyncDisposable {
   /** Returns the delay until the next pass over the instance, if one is needed although nothing changes. */
   async #reconcile(key: string): Promise<number | undefined> {
     if (key.startsWith(sweepPrefix)) return void (await sweepLeftovers(key.slice(sweepPrefix.length), this.kind));
-    for (const collection of this.#deletions.takeCollections(key)) await announceCollected(collection, this.kind);
+    for (const collection of this.#deletions.takeCollections(key))
+      await announceCollectedChildren(collection, this.kind);
     if (!this.kind.isListing) return this.#takePass(key);
-    using objects = this.#early.has(key) ? await readAhead(key, this.kind) : undefined;
+    using objects = this.#early.has(key) ? await preloadChildren(key, this.kind) : undefined;
     return objects && (await this.#takePass(key));
   }
 
   async #takePass(key: string): Promise<number | undefined> {
     const declined = this.#assigned.withdrawn.length === 0 ? undefined : await this.#declineUndo(key);
     const loaded = this.#load(key, declined);
-    const id = loaded?.parent.labels[instanceLabel] ?? instanceIdOf(parseKey(key), this.kind.name);
+    const id = loaded?.parent.labels[instanceLabel] ?? instanceIdOf(parseInstanceKey(key), this.kind.name);
     this.#options.onSeen(id);
     if (loaded === undefined) return void (await sweepLeftovers(id, this.kind));
     const patienceMs =
@@ -269,7 +270,7 @@ export class InstanceController implements AsyncDisposable {
     }
     if (loaded.memory.passCache.canSkip(inputsOf(loaded, loaded.packed), loaded.startMs)) return this.#skip(loaded);
 
-    const pass = { ...loaded, objects: new Map(loaded.packed.map((each) => [each.metadata.uid, unpack(each)])) };
+    const pass = { ...loaded, objects: new Map(loaded.packed.map((each) => [each.metadata.uid, unpackObject(each)])) };
     pass.memory.passCache.clear();
     // A new spec or revision gets a fresh start, without the delays that the old one has earned.
     if (pass.isNew) {
@@ -284,7 +285,7 @@ export class InstanceController implements AsyncDisposable {
     const reported = pass.isNew ? undefined : pass.instance;
     const report = { ...found, ...pass.memory.faults.soften(found, reported, pass.startMs, this.kind.deadlineMs) };
     const written = await reportInstance(pass.instance, report, pass);
-    const transition = findTransition(pass.instance, written);
+    const transition = findStatusTransition(pass.instance, written);
     if (transition) this.#options.onTransition?.({ definition: this.kind.name, instance: key, ...transition });
     const custom = [...pass.objects.values()].filter(({ apiVersion }) => apiVersion.includes("."));
     pass.memory.seen = custom.length === 0 ? undefined : custom.map(({ metadata }) => metadata.resourceVersion);
@@ -316,7 +317,7 @@ export class InstanceController implements AsyncDisposable {
     const trees = this.#trees;
     const inTree = (): string | undefined => trees?.revisionOfNew(labels?.[instanceLabel] ?? "", namespace);
     const revision =
-      declined?.revision ?? revisions.get(revisionFor(instance, this.#assigned, [...revisions.keys()], inTree));
+      declined?.revision ?? revisions.get(assignedRevisionOf(instance, this.#assigned, [...revisions.keys()], inTree));
     const stable = deletionTimestamp === undefined ? undefined : revisions.get(this.#assigned.stable);
     const upcoming = nextMarkingRevision(revision, this.#assigned, kind.state.definition, this.reservedFor);
     const isNew =

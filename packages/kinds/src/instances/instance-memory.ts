@@ -1,13 +1,13 @@
 import type { Parent } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import type { SecretValues } from "@slipway/objects/secrets";
-import { parseKey } from "../definition/names.ts";
-import { instanceIdOf, parentOf } from "../record/parent.ts";
+import { parseInstanceKey } from "../definition/names.ts";
+import { instanceAsParent, instanceIdOf } from "../record/parent.ts";
 import { ContestedFields } from "./apply/contested-fields.ts";
 import { PassCache, RenderCache } from "./cache/pass-cache.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
 import type { AppliedReads } from "./render/applied-reads.ts";
-import type { Rendered } from "./render/render-instance.ts";
+import type { InstanceRender } from "./render/render-instance.ts";
 import { FaultTimer } from "./status/fault-timer.ts";
 
 /** What is remembered about an instance between passes. All of it may be lost. */
@@ -17,7 +17,7 @@ export interface InstanceMemory {
   readonly marks: Omit<Parent, "object">;
   readonly passCache: PassCache;
   /** The last render, with the values that must be masked in anything that is said about it. */
-  readonly renderCache: RenderCache<{ readonly rendered: Rendered; readonly secrets: SecretValues }>;
+  readonly renderCache: RenderCache<{ readonly rendered: InstanceRender; readonly secrets: SecretValues }>;
   /** The Jobs that were deleted since the last pass, in their last state. */
   readonly deletedJobs: KubernetesObject[];
   contest: ContestedFields;
@@ -46,7 +46,7 @@ export class InstanceMemories {
 
   /** Notes the change of an instance, so that those of its children lead to it, even before its first pass. */
   noteInstance(key: string, kind: RunningKind): void {
-    if (!this.#memories.has(key)) this.#keysById.set(instanceIdOf(parseKey(key), kind.name), key);
+    if (!this.#memories.has(key)) this.#keysById.set(instanceIdOf(parseInstanceKey(key), kind.name), key);
   }
 
   /** Returns the memory of an instance. It starts anew for another object of that name, and is dropped if there is none. */
@@ -57,10 +57,10 @@ export class InstanceMemories {
     kind.lookups.forget(key);
     kind.protectors.forget(key);
     if (instance === undefined) {
-      this.#keysById.delete(instanceIdOf(parseKey(key), kind.name));
+      this.#keysById.delete(instanceIdOf(parseInstanceKey(key), kind.name));
       return undefined;
     }
-    const { object: _, ...marks } = parentOf(instance, kind.name);
+    const { object: _, ...marks } = instanceAsParent(instance, kind.name);
     const memory: InstanceMemory = {
       uid: instance.metadata.uid,
       marks,

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { fakePass, object, ownedBy } from "../../../../tests/support/fake-pass.ts";
-import { emptyHookRecord, phaseOwing } from "../record/hook-record.ts";
-import { type ActionFacts, mayBeginAction, slotForActions } from "./job-slot.ts";
+import { emptyHookRecord, hookPhaseOwing } from "../record/hook-record.ts";
+import { type ActionFacts, jobSlotForActions, mayBeginAction } from "./job-slot.ts";
 
 const changing = { isHookBusy: false, pending: [], isTaken: false, isChanging: true, isStuck: false, isNested: false };
 
@@ -22,7 +22,7 @@ test.each<[string, Partial<ActionFacts>, boolean]>([
 const db = object("StatefulSet/db");
 const containerStatuses = [{ state: { waiting: { reason: "ImagePullBackOff" } } }];
 const cluster = [ownedBy(db, object("Pod/db-0", { status: { containerStatuses } }))];
-const upgrading = { phase: phaseOwing(["pre-upgrade", "post-upgrade"]) };
+const upgrading = { phase: hookPhaseOwing(["pre-upgrade", "post-upgrade"]) };
 
 test.for<[string, object, object, number, boolean]>([
   ["is at rest", {}, {}, 0, true],
@@ -38,5 +38,5 @@ test.for<[string, object, object, number, boolean]>([
 ])("whether it is an action's turn if the instance %s", async ([, record, found, waitedSeconds, expected]) => {
   const hooks = { store: { record: { ...emptyHookRecord, ...record } }, runner: { state: "idle", pending: () => [] } };
   const judged = { problems: [], ...found, context: { ...fakePass({ cluster }), waitedMs: waitedSeconds * 1000 } };
-  expect(await slotForActions(hooks as never, judged as never)(false)).toBe(expected);
+  expect(await jobSlotForActions(hooks as never, judged as never)(false)).toBe(expected);
 });

@@ -5,14 +5,14 @@ import { remedy } from "@slipway/objects/facts";
 import { emptyHookRecord } from "../record/hook-record.ts";
 import { kubectlArgumentsFor } from "../record/kubectl-arguments.ts";
 import { ActionRunner } from "./actions/action-runner.ts";
-import { announceHook, withdrawHook } from "./actions/parent-hook.ts";
+import { announceHookToNested, withdrawHookFromNested } from "./actions/parent-hook.ts";
 import type { MayBeginAction } from "./actions/run-actions.ts";
 import type { JudgedChildren } from "./apply/await-children.ts";
 import { ifForbidden } from "./cluster/faults.ts";
 import type { PassContext } from "./context.ts";
 import type { HookSlot } from "./hooks/hook-runner.ts";
 import type { PassHooks } from "./hooks/run-hooks.ts";
-import { deadlockMs } from "./timing.ts";
+import { suspectDeadlockAfterMs } from "./timing.ts";
 import { activePodsOf, isStuckPod } from "./workloads/pods.ts";
 
 export interface ActionFacts {
@@ -40,7 +40,7 @@ export function mayBeginAction({ isHookBusy, pending, isTaken, isChanging, isStu
   return !isChanging || isStuck || (isNested && pending.length === 0);
 }
 
-export function slotForActions(hooks: PassHooks | undefined, judged: JudgedChildren): MayBeginAction {
+export function jobSlotForActions(hooks: PassHooks | undefined, judged: JudgedChildren): MayBeginAction {
   const { problems } = judged;
   const { phase, inherited } = hooks?.store.record ?? emptyHookRecord;
   return async (isNested) =>
@@ -57,7 +57,7 @@ export function slotForActions(hooks: PassHooks | undefined, judged: JudgedChild
 async function getsNowhere({ problems, waitingFor, context }: JudgedChildren): Promise<boolean> {
   const { kind, waitedMs = 0 } = context;
   if (problems.length > 0 || waitingFor?.hasFailed || waitedMs >= kind.deadlineMs) return true;
-  if (waitingFor?.live === undefined || waitedMs < deadlockMs) return false;
+  if (waitingFor?.live === undefined || waitedMs < suspectDeadlockAfterMs) return false;
   return (await activePodsOf(waitingFor.live, context).catch(ifForbidden(() => []))).some(isStuckPod);
 }
 
@@ -65,18 +65,18 @@ async function getsNowhere({ problems, waitingFor, context }: JudgedChildren): P
  * The slot as hooks take it. A hook waits for the running action of its instance, and then for those of the nested
  * instances. It ends only a verification, because any other may be a restore.
  */
-export function slotForHooks(context: PassContext): HookSlot {
+export function jobSlotForHooks(context: PassContext): HookSlot {
   return {
     async take() {
       const actions = new ActionRunner(context);
       await actions.endVerification();
       const wait = await actions.advance();
-      if (wait === undefined) return announceHook(context);
+      if (wait === undefined) return announceHookToNested(context);
       const { live, recheckMs } = wait;
       const advice = live ? `. To give the action up: ${remedy("DeleteJobOrPod", kubectlArgumentsFor(live))}` : "";
       const message = `it starts when the action ${actions.running?.action} has finished: ${wait.message.replace(/\.$/, "")}${advice}`;
       return { message, hasFailed: false, recheckMs };
     },
-    end: () => withdrawHook(context),
+    end: () => withdrawHookFromNested(context),
   };
 }

@@ -4,44 +4,44 @@ import { formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { SecretValues } from "@slipway/objects/secrets";
 import { formatKey } from "../definition/names.ts";
 import type { Revision } from "../definition/revision.ts";
-import { isMarkedFor } from "../record/adoption-marks.ts";
+import { isMarkedForAdoption } from "../record/adoption-marks.ts";
 import type { Finding, Findings } from "../record/findings.ts";
-import { isPaused } from "../release/stored/instance.ts";
+import { isInstancePaused } from "../release/stored/instance.ts";
 import { areReadsCurrent, bytesRead } from "../render/read-record.ts";
 import { describeReverts } from "./apply/describe-reverts.ts";
 import type { RunningKind } from "./cache/running-kind.ts";
-import { faultOf, isRetriedSilently } from "./cluster/faults.ts";
-import { createContext, noteWritten, type PassContext } from "./context.ts";
+import { isRetriedSilently, transientFaultOf } from "./cluster/faults.ts";
+import { createPassContext, noteWrittenObject, type PassContext } from "./context.ts";
 import { childrenFinalizer, finalizeInstance } from "./deletion/delete-instance.ts";
 import { prepareDeletion } from "./deletion/prepare-deletion.ts";
-import { mirrorProtection } from "./deletion/protected-by.ts";
+import { syncProtectedLabel } from "./deletion/protected-by.ts";
 import { sweepEarlierInstance } from "./deletion/sweep.ts";
 import type { InstancePass } from "./instance-pass.ts";
 import { adoptChildren } from "./ownership/adopt-children.ts";
-import { takeFromAbove } from "./ownership/hand-down.ts";
+import { takeOverFromAncestors } from "./ownership/hand-down.ts";
 import { renewOwners } from "./ownership/renew-owners.ts";
 import { settleSecondOwner } from "./ownership/second-owner.ts";
-import { refuseName } from "./plan/refuse-name.ts";
+import { refuseInstanceName } from "./plan/refuse-name.ts";
 import { leavesNamespaceOpen, objectsIfNamespaces } from "./prune/left-behind.ts";
 import { readsIfStillApplied } from "./render/applied-reads.ts";
 import { listsAllChildren } from "./render/extent.ts";
-import { knownStateOf, type Rendered, renderInstance } from "./render/render-instance.ts";
+import { cachedRenderStateOf, type InstanceRender, renderInstance } from "./render/render-instance.ts";
 import type { RenderRequest } from "./render/render-request.ts";
 import type { InstanceReport } from "./report-instance.ts";
 import { inheritSecret } from "./restore/former-secret.ts";
-import { inheritRecord } from "./restore/nested-records.ts";
+import { inheritBackupRecord } from "./restore/nested-records.ts";
 import { ownRestoredChildren, reclaimChildren } from "./restore/reclaim-children.ts";
-import { generatedAnnotation, isSecretOf, saveSecret } from "./secrets/generated-secret.ts";
-import { findFailingAmong } from "./status/failing-conditions.ts";
+import { generatedSecretAnnotation, isGeneratedSecretOf, saveGeneratedSecret } from "./secrets/generated-secret.ts";
+import { findFailingConditionsAmong } from "./status/failing-conditions.ts";
 import { findLostRight } from "./status/lost-rights.ts";
 import { findNewRevisions } from "./status/new-revisions.ts";
 import { rankFindings, showsOwnStatus } from "./status/rank-findings.ts";
-import { foreignAmong } from "./status/refusals.ts";
+import { foreignObjectsAmong } from "./status/refusals.ts";
 import { lastingFindingsOf, maskFinding, remediesOfNested } from "./status/store-findings.ts";
-import { findingOfOutcome, onlyInforms } from "./status/wording.ts";
-import { runSteps, type StepResults } from "./steps.ts";
+import { findingOfOutcome, findingOnlyInforms } from "./status/wording.ts";
+import { type PassStepResults, runPassSteps } from "./steps.ts";
 import { unwatchedFinding } from "./timing.ts";
-import { findUpcomingValues } from "./unique/upcoming-values.ts";
+import { findUpcomingUniqueValues } from "./unique/upcoming-values.ts";
 
 interface PassResult extends Pick<InstanceReport, "own" | "record" | "applied" | "actions"> {
   readonly findings: Findings;
@@ -52,7 +52,7 @@ interface PassResult extends Pick<InstanceReport, "own" | "record" | "applied" |
 /** Runs one pass over an instance. Returns `undefined` if there is nothing to report, for example because the instance is gone. */
 export async function reconcileInstance(pass: InstancePass): Promise<InstanceReport | undefined> {
   const { instance, parent, objects, waitedMs, kind } = pass;
-  if ((await mirrorProtection(pass)) || (await sweepEarlierInstance(pass))) return undefined;
+  if ((await syncProtectedLabel(pass)) || (await sweepEarlierInstance(pass))) return undefined;
   if (await renewOwners(parent, objects.values(), kind)) return undefined;
   const result = await (instance.metadata.deletionTimestamp === undefined ? advanceAndOwn(pass) : finalize(pass));
   if (result === undefined) return undefined;
@@ -72,7 +72,7 @@ async function advanceAndOwn(pass: InstancePass): Promise<PassResult | undefined
   if (result === undefined) return undefined;
   const lasting = result.record
     ? []
-    : [...lastingFindingsOf(instance), ...findFailingAmong(objects.values(), instance)];
+    : [...lastingFindingsOf(instance), ...findFailingConditionsAmong(objects.values(), instance)];
   const lost = findLostRight(instance, revision?.name, result.findings);
   const findings = [result.findings, lost, unowned, unshared, lasting, pass.declinedUndo ?? []].flat();
   const facts = { parent, objects: objects.values(), revision: revision?.name, now: kind.options.host.now() };
@@ -81,7 +81,7 @@ async function advanceAndOwn(pass: InstancePass): Promise<PassResult | undefined
 
 async function advance(pass: InstancePass): Promise<PassResult | undefined> {
   const { instance, revision, memory, kind } = pass;
-  if (isPaused(instance)) return { findings: [{ reason: "Paused" }] };
+  if (isInstancePaused(instance)) return { findings: [{ reason: "Paused" }] };
   if (kind.isForbidden) return { findings: [{ reason: "WatchForbidden", message: kind.failure ?? "" }] };
   if (kind.failure !== undefined) return undefined; // all instances are queued when the connection is back
   if (revision === undefined) return { findings: [{ reason: "RevisionMissing" }] };
@@ -123,8 +123,8 @@ async function renderAndApply(
 ): Promise<PassResult | undefined> {
   const { instance, parent, memory, inputs, kind } = pass;
   const cached = [...pass.objects.values()];
-  const generated = cached.filter((object) => isSecretOf(parent, object));
-  const kept = memory.renderCache.get(inputs, generated, () => knownStateOf({ parent, cached }));
+  const generated = cached.filter((object) => isGeneratedSecretOf(parent, object));
+  const kept = memory.renderCache.get(inputs, generated, () => cachedRenderStateOf({ parent, cached }));
   const secrets = kept?.secrets ?? new SecretValues();
   const request: RenderRequest = {
     parent,
@@ -137,7 +137,7 @@ async function renderAndApply(
   };
   const beginAgain = (written: readonly KubernetesObject[]): Promise<PassResult | undefined> => {
     for (const object of written) pass.objects.set(object.metadata.uid, object);
-    return renderAndApply(pass, revision, reclaims && written.some((object) => isSecretOf(parent, object)));
+    return renderAndApply(pass, revision, reclaims && written.some((object) => isGeneratedSecretOf(parent, object)));
   };
   try {
     const inherited = generated.length === 0 ? await inheritSecret(parent, kind) : undefined;
@@ -153,7 +153,7 @@ async function renderAndApply(
     if ("state" in rendered && rendered.state !== "stalled")
       return { findings: [{ reason: "KindNotServed", message: rendered.message }], secrets };
     if ("state" in rendered) return { findings: [findingOfOutcome(rendered)], secrets };
-    if (await inheritRecord(instance, rendered.children, kind)) return undefined; // its write causes another pass
+    if (await inheritBackupRecord(instance, rendered.children, kind)) return undefined; // its write causes another pass
     const reclaimed = reclaims ? await reclaimChildren(parent, rendered.children, kind) : [];
     if (reclaimed.length > 0) return await beginAgain(reclaimed);
     if (Object.keys(rendered.generated).length === 0 && bytesRead(rendered.reads) <= maxCachedBytes) {
@@ -161,7 +161,10 @@ async function renderAndApply(
     }
     return { ...(await apply(pass, request, rendered)), secrets };
   } catch (error) {
-    return { findings: [{ reason: "ApplyFailed", message: messageOf(error, kind), fault: faultOf(error) }], secrets };
+    return {
+      findings: [{ reason: "ApplyFailed", message: messageOf(error, kind), fault: transientFaultOf(error) }],
+      secrets,
+    };
   }
 }
 
@@ -171,26 +174,26 @@ function messageOf(error: unknown, { options }: RunningKind): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-async function apply(pass: InstancePass, request: RenderRequest, rendered: Rendered): Promise<PassResult> {
+async function apply(pass: InstancePass, request: RenderRequest, rendered: InstanceRender): Promise<PassResult> {
   const { kind, memory, objects, waitedMs, wasFree, verifying } = pass;
   const { reads, changed, unlisted } = rendered;
   const deleted = [...memory.deletedJobs];
   // A partial render leaves children of two renders, which no record describes.
   memory.applied = listsAllChildren(rendered) ? request.applied && { ...request.applied, changed } : undefined;
   const passOptions = { reader: pass.reader(), concurrency: pass.concurrency(), deleted, waitedMs, wasFree, verifying };
-  const context = createContext(request, rendered, kind, passOptions);
-  const unusable = await refuseName(context);
+  const context = createPassContext(request, rendered, kind, passOptions);
+  const unusable = await refuseInstanceName(context);
   if (unusable !== undefined) return { findings: [unusable] };
   await saveGenerated(context);
   await prepareDeletion(context);
-  const upcomingValues = await findUpcomingValues(pass.upcoming, context);
+  const upcomingValues = await findUpcomingUniqueValues(pass.upcoming, context);
   const { findings, done } = await runTakingOver({ upcomingValues, ...context });
   if (leavesNamespaceOpen(objectsIfNamespaces(context)))
     await context.writer.setFinalizers({ [childrenFinalizer]: true });
 
   // The pass's own writes need another pass only if they change something that the render has read.
   const written = new Map([...objects, ...context.written.map((each) => [each.metadata.uid, each] as const)]);
-  if (areReadsCurrent(reads, knownStateOf({ ...request, cached: [...written.values()] }))) {
+  if (areReadsCurrent(reads, cachedRenderStateOf({ ...request, cached: [...written.values()] }))) {
     for (const [uid, object] of written) objects.set(uid, object);
   }
   if (done === undefined) return { findings };
@@ -213,24 +216,24 @@ async function apply(pass: InstancePass, request: RenderRequest, rendered: Rende
 /** Saves the values of `secret()` before any child uses them. */
 async function saveGenerated(context: PassContext): Promise<void> {
   const { parent, rendered, writer, kind } = context;
-  const secret = await saveSecret(parent, rendered.secret, rendered.generated, kind);
+  const secret = await saveGeneratedSecret(parent, rendered.secret, rendered.generated, kind);
   if (secret === undefined) return;
-  if (secret !== rendered.secret) noteWritten(secret, context);
-  await writer.annotate({ [generatedAnnotation]: secret.metadata.name });
+  if (secret !== rendered.secret) noteWrittenObject(secret, context);
+  await writer.annotate({ [generatedSecretAnnotation]: secret.metadata.name });
 }
 
 /** Runs the steps, and takes over the objects that have the names of children: from an instance above, or with the consent that they carry. */
-async function runTakingOver(context: PassContext): Promise<StepResults> {
+async function runTakingOver(context: PassContext): Promise<PassStepResults> {
   const { parent, writer } = context;
-  const first = await runSteps(context);
-  const foreign = foreignAmong(first.done?.problems ?? []);
+  const first = await runPassSteps(context);
+  const foreign = foreignObjectsAmong(first.done?.problems ?? []);
   if (foreign.length === 0) return first;
-  const handover = await takeFromAbove(foreign, context);
-  const { findings, done } = handover === "taken" ? await runSteps(context) : first;
-  const left = foreignAmong(done?.problems ?? []);
-  if (left.length > 0 && left.every((live) => isMarkedFor(live, parent))) {
+  const handover = await takeOverFromAncestors(foreign, context);
+  const { findings, done } = handover === "taken" ? await runPassSteps(context) : first;
+  const left = foreignObjectsAmong(done?.problems ?? []);
+  if (left.length > 0 && left.every((live) => isMarkedForAdoption(live, parent))) {
     const adoption = await adoptChildren({ ...context, parent: { ...parent, object: writer.instance } });
-    return { done, findings: [...adoption, ...findings.filter(onlyInforms)] };
+    return { done, findings: [...adoption, ...findings.filter(findingOnlyInforms)] };
   }
   const isListedAbove = ({ reason }: Finding): boolean => reason === "NotOwned" && handover === "listed";
   return { done, findings: findings.map((each) => (isListedAbove(each) ? { ...each, fault: "handover" } : each)) };

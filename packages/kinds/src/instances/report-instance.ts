@@ -15,18 +15,18 @@ import { stalled } from "../definition/outcome.ts";
 import { controllerStatusFields } from "../definition/status-schema.ts";
 import { restoredRecordOf } from "../record/instance-record.ts";
 import { revisionChangeAfter } from "../release/decide/revision-change.ts";
-import { conditionsFor, isTooLarge, writeStatus } from "./conditions.ts";
-import { withProtection } from "./deletion/protection.ts";
+import { conditionsFor, isObjectTooLarge, writeStatus } from "./conditions.ts";
+import { withProtectedCondition } from "./deletion/protection.ts";
 import type { InstancePass } from "./instance-pass.ts";
 import type { AppliedReads } from "./render/applied-reads.ts";
 import { saveBackupRecord } from "./restore/backup-record.ts";
-import { type ActionReport, withActions } from "./status/action-status.ts";
-import type { Ranking } from "./status/rank-findings.ts";
+import { type ActionReport, withActionStatus } from "./status/action-status.ts";
+import type { RankedFindings } from "./status/rank-findings.ts";
 import { formatFindings } from "./status/store-findings.ts";
-import { findingOfOutcome, onlyInforms } from "./status/wording.ts";
+import { findingOfOutcome, findingOnlyInforms } from "./status/wording.ts";
 
 /** What one pass over an instance has found. */
-export interface InstanceReport extends Ranking {
+export interface InstanceReport extends RankedFindings {
   /** The author's fields of the status. @default those of the previous pass stay */
   readonly own?: JsonObject | undefined;
   /** The status fields `children` and `reconciled`, where they change. */
@@ -53,9 +53,9 @@ export async function reportInstance(
   const { client, host, signal } = kind.options;
   const now = formatTime(host.now());
   const basic = statusOf(instance, report, pass, now);
-  const plain = report ? withActions(basic, instance, report.actions) : basic;
+  const plain = report ? withActionStatus(basic, instance, report.actions) : basic;
   const full = report && storesFindings(kind.state.crd) ? withFindings(plain, report) : plain;
-  const found = await withProtection(instance, full, now, kind);
+  const found = await withProtectedCondition(instance, full, now, kind);
   const { definition } = kind.state;
   const isAuthors = "revisionChange" in objectAt(definition.spec.schema.status, "properties");
   const change = isAuthors ? undefined : revisionChangeAfter(instance, found, definition, pass.treeOf);
@@ -71,7 +71,7 @@ export async function reportInstance(
   } catch (error) {
     const smaller = report && reportOfRefusal(report, error);
     if (smaller !== undefined) return reportInstance(noted, smaller, pass);
-    if (!isTooLarge(error)) throw error;
+    if (!isObjectTooLarge(error)) throw error;
     await kind.recordEvent(instance, "Warning", "RenderFailed", noRoom);
     return instance;
   }
@@ -104,7 +104,7 @@ const noRoom =
 
 /** The report to write in place of one that the server has refused, if leaving out a part can help. */
 function reportOfRefusal(report: InstanceReport, error: unknown): InstanceReport | undefined {
-  if (isTooLarge(error)) {
+  if (isObjectTooLarge(error)) {
     if (report.findings?.length) return { ...report, findings: [] };
     if (!report.lacksRoom) return { ...report, lacksRoom: true, outcome: stalled("RenderFailed", noRoom), own: {} };
     return report.record && { ...report, record: undefined };
@@ -112,7 +112,7 @@ function reportOfRefusal(report: InstanceReport, error: unknown): InstanceReport
   // Only the server evaluates the CEL rules of a status.
   if (!hasReason(error, "Invalid") || report.own === undefined || report.lacksRoom) return undefined;
   const outcome = stalled("RenderFailed", `render returned an invalid status: ${(error as Error).message}`); // checked
-  const findings = [findingOfOutcome(outcome), ...(report.findings ?? []).filter(onlyInforms)];
+  const findings = [findingOfOutcome(outcome), ...(report.findings ?? []).filter(findingOnlyInforms)];
   return { ...report, outcome, own: undefined, findings };
 }
 

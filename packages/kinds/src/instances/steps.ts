@@ -20,27 +20,27 @@ import { writeChildren } from "./apply/write-children.ts";
 import { withListedData } from "./consequences/find-data.ts";
 import type { PassContext } from "./context.ts";
 import { keepDeletionOrder } from "./deletion/prepare-deletion.ts";
-import { checkUpgrade } from "./hooks/check-upgrade.ts";
+import { dryRunUpgrade } from "./hooks/check-upgrade.ts";
 import { InstanceHooks, tracksHooks } from "./hooks/instance-hooks.ts";
 import { beginHooks, owesHook, runHooks } from "./hooks/run-hooks.ts";
 import { findSkippedInstall } from "./hooks/skipped-install.ts";
-import { slotForActions, slotForHooks } from "./job-slot.ts";
+import { jobSlotForActions, jobSlotForHooks } from "./job-slot.ts";
 import { findKeptReplicas } from "./plan/keep-replicas.ts";
 import { planPass } from "./plan/plan-pass.ts";
 import { findPrunedFields } from "./plan/pruned-fields.ts";
-import { findLeftBehind, findUnreachableChildren } from "./prune/left-behind.ts";
+import { findChildrenLeftBehind, findUnreachableChildren } from "./prune/left-behind.ts";
 import { findLeftClaims } from "./prune/left-claims.ts";
 import { pruneChildren } from "./prune/prune-children.ts";
 import { listsAllChildren } from "./render/extent.ts";
-import { findUnrendered } from "./render/render-instance.ts";
-import { otherInputOf } from "./render/unlisted-children.ts";
+import { findRenderGaps } from "./render/render-instance.ts";
+import { digestOfNonListInput } from "./render/unlisted-children.ts";
 import type { ActionReport } from "./status/action-status.ts";
 import { findFailingConditions } from "./status/failing-conditions.ts";
 import { findingOfRefusal } from "./status/refusals.ts";
 import { findingsOfNested } from "./status/store-findings.ts";
-import { settleValues } from "./unique/settle-values.ts";
+import { settleUniqueValues } from "./unique/settle-values.ts";
 
-export interface StepResults {
+export interface PassStepResults {
   readonly findings: Findings;
   /** What the steps have done. It is absent if the whole render was refused, so that the previous record stays. */
   readonly done?: Done | undefined;
@@ -56,7 +56,7 @@ interface Done extends JudgedChildren {
  * Runs the steps of a pass. Each takes the results that it builds on, so the types keep that order. The order of
  * deletion is stored before any child is written.
  */
-export async function runSteps(context: PassContext): Promise<StepResults> {
+export async function runPassSteps(context: PassContext): Promise<PassStepResults> {
   const { rendered, secrets, writer, kind } = context;
   const plan = await planPass(context);
   const refused = plan.refusal && findingOfRefusal(plan, context);
@@ -64,8 +64,8 @@ export async function runSteps(context: PassContext): Promise<StepResults> {
   await keepDeletionOrder(plan, writer);
   const store = tracksHooks(writer.instance, rendered, kind) ? new InstanceHooks(writer, secrets, kind) : undefined;
   const skipped = store ? await findSkippedInstall(store, plan, context) : [];
-  const hooks = store && (await beginHooks(store, plan, slotForHooks(context), context));
-  const checked = owesHook(hooks, "pre-upgrade") ? await checkUpgrade(plan, context) : plan;
+  const hooks = store && (await beginHooks(store, plan, jobSlotForHooks(context), context));
+  const checked = owesHook(hooks, "pre-upgrade") ? await dryRunUpgrade(plan, context) : plan;
   const written = await noteUnmanagedFields(await writeChildren(checked, hooks?.awaitsHook, context));
   const workloads = await tendWorkloads(written);
   const judged = await awaitChildren(written);
@@ -74,14 +74,14 @@ export async function runSteps(context: PassContext): Promise<StepResults> {
   // The pass that sees the hooks of new code succeed also prunes, so that the instance is not ready before that.
   const ranFirst = plan.dropped.some(({ byNewCode }) => byNewCode) ? await advanceHooks() : undefined;
   const children = await pruneChildren(judged, wanted.children, owesHook(hooks, "post-upgrade"));
-  const values = await settleValues(judged);
+  const values = await settleUniqueValues(judged);
   const volumes = await growVolumes(judged);
   const ran = ranFirst ?? (await advanceHooks());
-  const actions = await runActions(judged, slotForActions(hooks, judged), hooks?.runner.state === "busy");
+  const actions = await runActions(judged, jobSlotForActions(hooks, judged), hooks?.runner.state === "busy");
   const findings = [
     [skipped, workloads.findings, findUnreadyChild(judged), wanted.findings, values, volumes, ran, actions.findings],
     findRefusal(judged, children),
-    findUnrendered(context),
+    findRenderGaps(context),
     await findOtherPodTrouble(judged, children),
     findStandIns(judged),
     findKeptReplicas(plan.costs),
@@ -89,7 +89,7 @@ export async function runSteps(context: PassContext): Promise<StepResults> {
       plan.targets.filter(({ key }) => written.entries.has(key)),
       written.live,
     ),
-    findLeftBehind(children, context),
+    findChildrenLeftBehind(children, context),
     await findLeftClaims(judged, children),
     findingsOfNested(context),
   ].flat(2);
@@ -115,7 +115,7 @@ function findRefusal({ problems, plan, context }: JudgedChildren, children: Chil
 function reconciledAfter({ parent: { object: instance }, revision, rendered }: PassContext): JsonObject {
   const { otherInput: _, ...before } = objectAt(instance, "status", "reconciled");
   if (!listsAllChildren(rendered)) return before.revision === revision.name ? before : { ...before, revision: "" };
-  const otherInput = otherInputOf(instance, revision, rendered.reads);
+  const otherInput = digestOfNonListInput(instance, revision, rendered.reads);
   const digests = { ...(otherInput && { otherInput }), ...(rendered.charts && { charts: rendered.charts.digests }) };
   return { generation: instance.metadata.generation, revision: revision.name, ...digests };
 }

@@ -47,7 +47,7 @@ export function preparePass(context: PassContext): PreparedPass {
 }
 
 /** Like {@link preparePass}, but an invalid render gives neither children nor hooks, and `invalid` says what is wrong. */
-export function prepareIfValid(context: PassContext): PreparedPass & { readonly invalid?: string } {
+export function preparePassIfValid(context: PassContext): PreparedPass & { readonly invalid?: string } {
   try {
     return preparePass(context);
   } catch (error) {

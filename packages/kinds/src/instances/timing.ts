@@ -3,13 +3,13 @@ import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
 import type { Finding } from "../record/findings.ts";
 
 /** How long an instance waits before pods and events are read to say why. Most children are ready sooner. */
-export const diagnosisMs = 3_000;
+export const diagnoseAfterMs = 3_000;
 
 /** How long an instance waits before its message says that the children may be waiting for a hook that waits for them. */
-export const deadlockMs = 15_000;
+export const suspectDeadlockAfterMs = 15_000;
 
 /** How long the pods of a deleted Job get to stop before its action counts as over. */
-export const stoppingMs = 60_000;
+export const jobStopGraceMs = 60_000;
 
 /** The finding that asks for a later pass, because a step waits for something that no watch reports. */
 export const unwatchedFinding: Finding = { reason: "Unwatched", recheckMs: 60_000 };
@@ -32,11 +32,11 @@ export function delayAfterFailure(earlierFailures: number): number {
 /** The delay before a waiting instance is looked at again, to find the cause or because the wait becomes a stall. */
 export function delayWhileWaiting(waitedMs: number, deadlineMs: number): number {
   const untilStallMs = waitedMs < deadlineMs ? deadlineMs - waitedMs : retryMs.last;
-  return Math.min(Math.max(waitedMs / 2, diagnosisMs), retryMs.last, untilStallMs);
+  return Math.min(Math.max(waitedMs / 2, diagnoseAfterMs), retryMs.last, untilStallMs);
 }
 
 /** The child that keeps an instance from being ready. A failed one will not recover by itself. */
-export interface Wait {
+export interface ChildWait {
   readonly message: string;
   readonly hasFailed: boolean;
   /** The child as the cluster has it. @default it does not exist yet */

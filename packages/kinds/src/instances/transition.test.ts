@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type ReconcileOutcome, reconciling, stalled } from "../definition/outcome.ts";
 import { conditionsFor } from "./conditions.ts";
-import { findTransition } from "./transition.ts";
+import { findStatusTransition } from "./transition.ts";
 
 const unseen = { apiVersion: "a/v1", kind: "App", metadata: { name: "a" } };
 const at = (outcome: ReconcileOutcome, rest = {}) => ({
@@ -24,5 +24,5 @@ test.for([
   ],
   ["a pause", at(waiting), at({ state: "paused", reason: "Paused", message: "" }), "Paused"],
 ] as const)("%s", ([, before, after, state]) => {
-  expect(findTransition(before, after)?.state).toBe(state);
+  expect(findStatusTransition(before, after)?.state).toBe(state);
 });

@@ -1,7 +1,7 @@
 /** The changes of state that are worth a line in the controller's log. A retry that ends as before is none. */
 import { conditionOf, type KubernetesObject, numberAt, textAt } from "@slipway/objects";
 
-export interface Transition {
+export interface StatusTransition {
   readonly definition: string;
   /** The instance, as `namespace/name`. It is absent if the definition or its rollout has changed. */
   readonly instance?: string | undefined;
@@ -13,10 +13,10 @@ export interface Transition {
 }
 
 /** The change of state between two statuses of an instance or a definition. Each wave of a rollout is a state of its own. */
-export function findTransition(
+export function findStatusTransition(
   before: KubernetesObject,
   after: KubernetesObject,
-): Omit<Transition, "definition" | "instance"> | undefined {
+): Omit<StatusTransition, "definition" | "instance"> | undefined {
   if (keyOf(before) === keyOf(after)) return undefined;
   return { ...stateOf(after), message: textAt(conditionOf(after, "Ready"), "message") };
 }
@@ -25,7 +25,7 @@ function keyOf(object: KubernetesObject): string {
   return JSON.stringify([stateOf(object), numberAt(object, "status", "rollout", "waves")]);
 }
 
-function stateOf(object: KubernetesObject): Pick<Transition, "state" | "reason" | "revision"> {
+function stateOf(object: KubernetesObject): Pick<StatusTransition, "state" | "reason" | "revision"> {
   const isTrue = (type: string): boolean => conditionOf(object, type)?.status === "True";
   return {
     state: (["Stalled", "Reconciling", "Ready"] as const).find(isTrue) ?? "Paused",

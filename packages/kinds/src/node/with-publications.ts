@@ -3,7 +3,7 @@ import { hashOf } from "../definition/hash.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { digestOfCode } from "../definition/packed-code.ts";
 import { formatPublication, releaseAnnotation } from "../definition/publication.ts";
-import { nameOf, nestedKinds } from "../release/stored/links.ts";
+import { nameOfDefinition, nestedKinds } from "../release/stored/links.ts";
 
 /**
  * Annotates definitions that were built together, and keeps their order. One that shares a tree with none of the others lists
@@ -17,7 +17,7 @@ export function withPublications(definitions: readonly KindDefinition[]): readon
     related.delete(definition);
     const publication = {
       digest: digestOf(definition),
-      with: Object.fromEntries([...related].map((other) => [nameOf(other), digestOf(other)])),
+      with: Object.fromEntries([...related].map((other) => [nameOfDefinition(other), digestOf(other)])),
     };
     const annotations = { ...definition.metadata.annotations, [releaseAnnotation]: formatPublication(publication) };
     return { ...definition, metadata: { ...definition.metadata, annotations } };
@@ -28,5 +28,5 @@ export function withPublications(definitions: readonly KindDefinition[]): readon
 function digestOf(definition: KindDefinition): string {
   const { bundle, config, readiness, holdsData } = definition.spec;
   const code = { bundle: digestOfCode(bundle), config, readiness, holdsData };
-  return hashOf(nameOf(definition), formatJson(sortMembers(code)));
+  return hashOf(nameOfDefinition(definition), formatJson(sortMembers(code)));
 }

@@ -1,6 +1,6 @@
 import { type KubeClient, SlipwayError } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
-import { statusOf } from "../definition/definition-status.ts";
+import { definitionStatusOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import type { RolloutInstance } from "../release/stored/instance.ts";
 import { offeredActions, type RolloutAction } from "../release/view/offers.ts";
@@ -9,7 +9,7 @@ import { approveRollout, pauseRollout, resumeRollout, undoRollout } from "./chan
 import { changeDefinition, findRelease } from "./find-definition.ts";
 import { readServedInstances } from "./read-kinds.ts";
 import { resumeKind, undoKind } from "./undo-and-resume.ts";
-import { originOf } from "./write-decision.ts";
+import { historyStampOf } from "./write-decision.ts";
 
 const writes = { approve: approveRollout, pause: pauseRollout, resume: resumeRollout, undo: undoRollout } as const;
 
@@ -31,7 +31,7 @@ export async function actOnRollout(
   const { definition, linked } = await findRelease(name, {}, client, signal);
   if (linked.length === 1) {
     const instances = choice.action === "undo" ? await tryToList(definition, client, signal) : undefined;
-    const decision = { signal, instances, origin: originOf(options) };
+    const decision = { signal, instances, origin: historyStampOf(options) };
     return changeDefinition(
       name,
       client,
@@ -60,7 +60,7 @@ async function tryToList(
 }
 
 function confirm(choice: Choice, definition: KindDefinition): RolloutAction {
-  const { revision, rollout } = statusOf(definition);
+  const { revision, rollout } = definitionStatusOf(definition);
   const action = offeredActions(definition).find((each) => each === choice.action);
   const hasMovedOn =
     revision !== choice.revision ||

@@ -5,7 +5,7 @@ import type { Parent } from "@slipway/deploy/engine";
 import { adoptionManager, type HelmRelease, retireRelease } from "@slipway/deploy/internal";
 import { type KubernetesObject, textAt, textMapAt } from "@slipway/objects";
 import { pause, refOf } from "@slipway/objects/cluster";
-import { controllerManager, formatKey, seededAnnotation } from "../definition/names.ts";
+import { controllerFieldManager, formatKey, seededAnnotation } from "../definition/names.ts";
 import { adoptionAnnotation, adoptionMarkOf, adoptionPatch } from "../record/adoption-marks.ts";
 import { isManagedBy } from "../record/owners.ts";
 import { stateOf } from "../release/stored/report.ts";
@@ -137,7 +137,7 @@ async function finish({ parent, secret, objects }: AdoptionSteps, options: WaitO
   const forgetChoice = async (live: KubernetesObject): Promise<unknown> => {
     const { [seededAnnotation]: chosen, ...annotations } = live.metadata.annotations ?? {};
     const body = { ...live, metadata: { ...live.metadata, annotations } };
-    return chosen !== undefined && client.update(body, { fieldManager: controllerManager, signal });
+    return chosen !== undefined && client.update(body, { fieldManager: controllerFieldManager, signal });
   };
   if (secret !== undefined) await change(secret, options, forgetChoice);
   for (const object of [...objects, parent.object])
@@ -174,7 +174,7 @@ async function change(
 /** Adds the seeds to the generated Secret, and notes the chosen keys there, so that the controller seeds them no other way. */
 async function saveSeeds(seeded: KubernetesObject, chosenKeys: readonly string[], options: WaitOptions): Promise<void> {
   const { client, signal } = options;
-  const how = { fieldManager: controllerManager, signal };
+  const how = { fieldManager: controllerFieldManager, signal };
   const merged = (secret: KubernetesObject): KubernetesObject => {
     const earlier = textAt(secret, "metadata", "annotations", seededAnnotation).split(",");
     const keys = [...new Set([...earlier, ...chosenKeys])].filter(Boolean).join(",");

@@ -11,22 +11,27 @@ import {
   textsAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { type RolloutStatus, statusOf, withdrawnAnnotation, withdrawnOf } from "../definition/definition-status.ts";
+import {
+  definitionStatusOf,
+  type RolloutStatus,
+  withdrawnAnnotation,
+  withdrawnRevisionsOf,
+} from "../definition/definition-status.ts";
 import { newHistoryEntry } from "../definition/history.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
-import { listSome, parseKey } from "../definition/names.ts";
+import { listSome, parseInstanceKey } from "../definition/names.ts";
 import { rolloutRecordOf } from "../definition/rollout-record.ts";
 import { withdrawnAfterUndo } from "../release/decide/return.ts";
-import { nowFlag, withApproval } from "../release/stored/approvals.ts";
+import { approveNowFlag, withApproval } from "../release/stored/approvals.ts";
 import { formerHaltOf } from "../release/stored/compat/before-0-3.ts";
 import type { RolloutInstance } from "../release/stored/instance.ts";
 import { kindPhaseOf } from "../release/stored/report.ts";
-import { afterResume, awaitsProof, resumableRollout } from "../release/stored/resume.ts";
-import { lastCompleted } from "../release/stored/revisions.ts";
-import { latestStatusOf } from "../release/stored/rollout-status.ts";
-import { commandTargetOf, withdrawnMessage } from "../release/view/words.ts";
+import { awaitsProof, resumableRollout, statusAfterResume } from "../release/stored/resume.ts";
+import { lastCompletedRevision } from "../release/stored/revisions.ts";
+import { latestRolloutStatusOf } from "../release/stored/rollout-status.ts";
+import { commandArgumentsOf, withdrawnMessage } from "../release/view/words.ts";
 import { nextApproval } from "./next-approval.ts";
-import { type DecisionOptions, decisionManager, writeRollout, writeWithdrawn } from "./write-decision.ts";
+import { type DecisionOptions, decisionFieldManager, writeRollout, writeWithdrawnRevisions } from "./write-decision.ts";
 
 /**
  * Withdraws the latest revision and the abandoned ones before it, so that their instances return to the last completed one.
@@ -43,18 +48,18 @@ export async function undoRollout(
 ): Promise<{ readonly withdrawn: string; readonly restored: string }> {
   const latest = textAt(definition, "status", "revision");
   const recorded = (rolloutRecordOf(definition)?.instances ?? []).flatMap(({ revision, keys }) =>
-    keys.map((key) => ({ ...parseKey(key), revision, isActive: true })),
+    keys.map((key) => ({ ...parseInstanceKey(key), revision, isActive: true })),
   );
   const withdrawn = withdrawnAfterUndo(definition as KindDefinition, instances ?? recorded); // its schema is in the CRD
-  const restored = lastCompleted(definition, withdrawn);
+  const restored = lastCompletedRevision(definition, withdrawn);
   if (restored === undefined) refuseUndo(definition);
-  const added = withdrawn.filter((name) => !withdrawnOf(definition).includes(name));
+  const added = withdrawn.filter((name) => !withdrawnRevisionsOf(definition).includes(name));
   const message = describeUndo(
     restored,
     instances?.filter(({ revision }) => added.includes(revision)),
   );
   const entry = added.length === 0 ? undefined : origin && newHistoryEntry("undone", added, origin, message);
-  await writeWithdrawn(definition, withdrawn, entry, client, signal);
+  await writeWithdrawnRevisions(definition, withdrawn, entry, client, signal);
   return { withdrawn: latest, restored };
 }
 
@@ -82,17 +87,17 @@ export async function resumeRollout(
   client: KubeClient,
   { skip = [], signal, origin }: DecisionOptions & { readonly skip?: readonly string[] | undefined } = {},
 ): Promise<void> {
-  const withdrawn = withdrawnOf(definition);
+  const withdrawn = withdrawnRevisionsOf(definition);
   const present = resumableRollout(definition, skip);
   // A status of version 0.2 does not say whether an undo has halted the release, or a stop that this command cannot end.
   const isDoubtful = present && formerHaltOf(present) && !(present.paused ?? present.stopped ?? skip[0]);
   if (present === undefined || isDoubtful) await refuseBehindStop(definition, client, signal);
   if (present === undefined) {
-    const { gate } = statusOf(definition).rollout ?? {};
+    const { gate } = definitionStatusOf(definition).rollout ?? {};
     refuse(definition, `no rollout is stopped or withdrawn${gate ? `; ${gate.message}` : "."}`);
   }
   const { revision } = present;
-  const rollout = afterResume(present, skip, awaitsProof(definition));
+  const rollout = statusAfterResume(present, skip, awaitsProof(definition));
   const entry =
     origin && newHistoryEntry("resumed", [revision], origin, skip.length > 0 ? `without ${listSome(skip)}` : "");
   const others = withdrawn.filter((name) => name !== revision);
@@ -104,14 +109,15 @@ export async function resumeRollout(
   ];
   const isWithdrawn = withdrawn.includes(revision);
   // Whoever may write only the status cannot bring a revision back, and the history must not say that they have.
-  if (isWithdrawn) await client.patch(refOf(definition), [], { fieldManager: decisionManager, signal, dryRun: true });
+  if (isWithdrawn)
+    await client.patch(refOf(definition), [], { fieldManager: decisionFieldManager, signal, dryRun: true });
   await writeRollout(definition, rollout, entry, client, signal);
-  if (isWithdrawn) await client.patch(refOf(definition), reinstate, { fieldManager: decisionManager, signal });
+  if (isWithdrawn) await client.patch(refOf(definition), reinstate, { fieldManager: decisionFieldManager, signal });
 }
 
 /** Names the other kind on which a person has to act first, if there is one. */
 async function refuseBehindStop(definition: KubernetesObject, client: KubeClient, signal?: AbortSignal): Promise<void> {
-  const { gate, waitsFor } = statusOf(definition).rollout ?? {};
+  const { gate, waitsFor } = definitionStatusOf(definition).rollout ?? {};
   const other = !gate && waitsFor && (await client.get({ ...refOf(definition), name: waitsFor }, { signal }));
   if (!other || ["Withdrawn", "Complete"].includes(kindPhaseOf(other))) return;
   const relation = textsAt(definition, "spec", "creates").includes(waitsFor) ? "nested" : "linked";
@@ -119,7 +125,7 @@ async function refuseBehindStop(definition: KubernetesObject, client: KubeClient
   refuse(definition, `${fact}. Fix, resume or undo that first.`);
 }
 
-export interface Approval {
+export interface ApprovalRequest {
   /** The revision that the user has looked at. @default the latest */
   readonly revision?: string | undefined;
   /** Whether to lift that revision's waits and maintenance windows too. @default false */
@@ -147,7 +153,7 @@ export async function approveRollout(
     scope,
     signal,
     origin,
-  }: DecisionOptions & Approval & { readonly scope?: ApprovalScope | undefined } = {},
+  }: DecisionOptions & ApprovalRequest & { readonly scope?: ApprovalScope | undefined } = {},
 ): Promise<readonly (string | undefined)[]> {
   const definition = found as KindDefinition; // its schema is in the CRD
   const covered = scope?.covered ?? [definition];
@@ -159,16 +165,16 @@ export async function approveRollout(
   // These are the revisions that the user has seen, so a retry approves no successor.
   const revisionsOf = (some: readonly KindDefinition[]): readonly string[] =>
     scope ? some.map((each) => textAt(each, "status", "revision")) : [];
-  let status = latestStatusOf(definition);
+  let status = latestRolloutStatusOf(definition);
   for (const [index, stage] of stages.entries())
     if (stage) status = withApproval(status, stage.id, revisionsOf(covered.slice(index, index + 1)));
-  if (now) status = withApproval(status, nowFlag, revisionsOf(scope?.approvedNow ?? []));
+  if (now) status = withApproval(status, approveNowFlag, revisionsOf(scope?.approvedNow ?? []));
   const passed = new Set([...stages.flatMap((stage) => stage?.title ?? []), ...(now ? ["no waits or windows"] : [])]);
   const revisions = covered.flatMap((each, index) => (now || stages[index] ? textAt(each, "status", "revision") : []));
-  const isNew = !jsonEquals(status, latestStatusOf(definition));
+  const isNew = !jsonEquals(status, latestRolloutStatusOf(definition));
   const entry = isNew && origin ? newHistoryEntry("approved", revisions, origin, [...passed].join(", ")) : undefined;
   const written = await writeRollout(definition, status, entry, client, signal);
-  if (status.isHurried && statusOf(written).rollout?.isHurried === undefined) refuse(definition, outdatedCrd);
+  if (status.isHurried && definitionStatusOf(written).rollout?.isHurried === undefined) refuse(definition, outdatedCrd);
   return stages.map((stage) => stage?.title);
 }
 
@@ -177,12 +183,12 @@ function assertApprovable(definition: KindDefinition, revision: string | undefin
   const phase = kindPhaseOf(definition);
   if (revision !== undefined && revision !== present.revision)
     refuse(definition, `revision ${revision} was replaced, or was never published. The latest is ${present.revision}.`);
-  if (statusOf(definition).observedGeneration !== definition.metadata.generation)
+  if (definitionStatusOf(definition).observedGeneration !== definition.metadata.generation)
     refuse(definition, "the controller has not seen its latest change yet. Try again.");
   if (
     present.stopped !== undefined ||
     phase === "Stopped" ||
-    (phase === "Refused" && !statusOf(definition).removesUsedField)
+    (phase === "Refused" && !definitionStatusOf(definition).removesUsedField)
   )
     refuse(
       definition,
@@ -204,21 +210,24 @@ export async function pauseRollout(
   const { revision } = present;
   const entry = present.paused === revision ? undefined : origin && newHistoryEntry("paused", [revision], origin);
   const written = await writeRollout(definition, { ...present, paused: revision }, entry, client, signal);
-  if (statusOf(written).rollout?.paused === undefined) refuse(definition, outdatedCrd);
+  if (definitionStatusOf(written).rollout?.paused === undefined) refuse(definition, outdatedCrd);
 }
 
 const outdatedCrd =
   "this cluster's installation is too old to store that. Upgrade the controller with: slipway install --kinds --image IMAGE";
 
 function presentRollout(definition: KubernetesObject): RolloutStatus {
-  const { revision } = statusOf(definition);
+  const { revision } = definitionStatusOf(definition);
   if (revision === undefined) refuse(definition, "the controller has not accepted a revision of it yet.");
-  if (withdrawnOf(definition).includes(revision))
+  if (withdrawnRevisionsOf(definition).includes(revision))
     refuse(
       definition,
-      withdrawnMessage(commandTargetOf(textAt(definition, "spec", "kind"), statusOf(definition).rollout), revision),
+      withdrawnMessage(
+        commandArgumentsOf(textAt(definition, "spec", "kind"), definitionStatusOf(definition).rollout),
+        revision,
+      ),
     );
-  return latestStatusOf(definition);
+  return latestRolloutStatusOf(definition);
 }
 
 export function refuseUndo(definition: KubernetesObject): never {

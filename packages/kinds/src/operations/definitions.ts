@@ -8,7 +8,7 @@ import {
   parseApiVersion,
   textAt,
 } from "@slipway/objects";
-import { statusOf } from "../definition/definition-status.ts";
+import { definitionStatusOf } from "../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
 import { watchUntil } from "./watch-until.ts";
 
@@ -65,7 +65,7 @@ export async function whenDefinitionsSeen(
       name,
       client,
       signal,
-      (found) => statusOf(found).observedGeneration === found?.metadata.generation || undefined,
+      (found) => definitionStatusOf(found).observedGeneration === found?.metadata.generation || undefined,
     );
   return true;
 }

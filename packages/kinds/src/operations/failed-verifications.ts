@@ -1,5 +1,5 @@
 import type { KubeClient, ObjectRef } from "@slipway/objects";
-import { parseKey } from "../definition/names.ts";
+import { parseInstanceKey } from "../definition/names.ts";
 import { resultAfterMove, verificationsIn } from "../release/decide/verification-results.ts";
 import { isUnproven } from "../release/stored/revisions.ts";
 import { findRelease } from "./find-definition.ts";
@@ -31,7 +31,7 @@ export async function readFailedVerifications(
     .filter(resultAfterMove)
     .flatMap(({ member, name, before, after }) => {
       const { group, version, kind } = member.kind.definition.spec;
-      const instance = { group, version, kind, ...parseKey(member.instance.key) };
+      const instance = { group, version, kind, ...parseInstanceKey(member.instance.key) };
       return after?.failure === undefined
         ? []
         : { instance, name, message: after.failure, hadFailedBefore: before?.failure !== undefined };

@@ -3,7 +3,7 @@ import { type KubeClient, SlipwayError } from "@slipway/objects";
 import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
 import { isNameOf } from "../definition/names.ts";
 import { releaseOf } from "../release/decide/grouping.ts";
-import { linkedWith } from "../release/stored/links.ts";
+import { kindsLinkedWith } from "../release/stored/links.ts";
 import { assertKindsServed } from "./await-controller.ts";
 import { printable } from "./definitions.ts";
 
@@ -34,7 +34,7 @@ export async function findRelease(
   await assertKindsServed(client, signal);
   const all = (await client.list(kindDefinitionKind, { signal })).items as readonly KindDefinition[];
   const definition = pick(name, all);
-  const linked = linkedWith(definition, all);
+  const linked = kindsLinkedWith(definition, all);
   return { definition, linked, release: release ? releaseOf(definition, linked) : [definition] };
 }
 

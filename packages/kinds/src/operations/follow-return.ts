@@ -1,12 +1,12 @@
 import { type StoredFinding, storedFindingsOf } from "@slipway/deploy/engine";
 import { type Compiled, conditionOf, isJsonObject, type KubernetesObject, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { statusOf, withdrawnOf } from "../definition/definition-status.ts";
+import { definitionStatusOf, withdrawnRevisionsOf } from "../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind, progressDeadlineSecondsOf } from "../definition/kind-definition.ts";
 import { countInstances, listSome } from "../definition/names.ts";
 import { returnProgressOf } from "../release/decide/return.ts";
-import { isPaused, type RolloutInstance, rolloutInstanceOf } from "../release/stored/instance.ts";
-import { linkedWith, nameOf } from "../release/stored/links.ts";
+import { isInstancePaused, type RolloutInstance, rolloutInstanceOf } from "../release/stored/instance.ts";
+import { kindsLinkedWith, nameOfDefinition } from "../release/stored/links.ts";
 import type { RevisionHistory } from "../release/stored/revisions.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { instanceKindOf, isKindDefinition, listInstances } from "./definitions.ts";
@@ -34,7 +34,7 @@ export async function prepareReturn(
   return async (timeoutMs, onFailure) => {
     for (const { definition, left, before } of kinds) {
       const present = ((await client.get(refOf(definition), { signal })) ?? definition) as KindDefinition;
-      const { revision: stable = "", rollout } = statusOf(present);
+      const { revision: stable = "", rollout } = definitionStatusOf(present);
       if (stable === left) continue;
       const now = new Map(
         (await listInstances(present, options)).map((each) => [instanceKeyOf(each), revisionNameOf(each)]),
@@ -45,7 +45,7 @@ export async function prepareReturn(
       );
       // At a gate, the run has said who is still to come. A withdrawn revision is left without one.
       const staying =
-        rollout?.gate === undefined || withdrawnOf(present).includes(left)
+        rollout?.gate === undefined || withdrawnRevisionsOf(present).includes(left)
           ? await announceStaying(present, left, options)
           : new Set([...now].flatMap(([key, revision]) => (revision === stable ? [] : key)));
       const failure = await followReturn(
@@ -66,12 +66,12 @@ async function announceStaying(
   left: string,
   { client, signal, onProgress }: Omit<WaitOptions, "timeoutMs">,
 ): Promise<ReadonlySet<string>> {
-  if (withdrawnOf(definition).includes(left)) return new Set(); // even a held instance leaves such a revision
+  if (withdrawnRevisionsOf(definition).includes(left)) return new Set(); // even a held instance leaves such a revision
   const all = await client.list(kindDefinitionKind, { signal }).catch(unlessUnreadable);
-  const linked = linkedWith(definition, (all?.items ?? []) as readonly KindDefinition[]);
+  const linked = kindsLinkedWith(definition, (all?.items ?? []) as readonly KindDefinition[]);
   const staying = (await readMembers(linked, client, signal)).filter(
     ({ kind, instance, leftOut }) =>
-      kind.name === nameOf(definition) && instance.revision === left && leftOut !== undefined,
+      kind.name === nameOfDefinition(definition) && instance.revision === left && leftOut !== undefined,
   );
   for (const why of ["held", "paused", "skipped"]) {
     const keys = staying.flatMap(({ instance, leftOut }) => (leftOut === why ? instance.key : []));
@@ -98,10 +98,10 @@ export async function followReturn(
 ): Promise<string | undefined> {
   const { client, onProgress } = options;
   const isAwaited = (instance: KubernetesObject): boolean => !staying.has(instanceKeyOf(instance));
-  const paused = moved.filter(isAwaited).filter(isPaused).map(instanceKeyOf);
+  const paused = moved.filter(isAwaited).filter(isInstancePaused).map(instanceKeyOf);
   if (paused.length > 0) onProgress(describeStay(definition, paused, "paused"));
   let returning: ReadonlySet<string> = new Set(
-    moved.filter((each) => isAwaited(each) && !isPaused(each)).map(instanceKeyOf),
+    moved.filter((each) => isAwaited(each) && !isInstancePaused(each)).map(instanceKeyOf),
   );
   let pending: readonly KubernetesObject[] = [];
   let left: readonly KubernetesObject[] = [];
@@ -153,7 +153,7 @@ export async function followAncestors(
     .flatMap(({ key, change }) => (change?.tree?.root && change.tree.was !== "Down" ? key : []));
   if (keys.length === 0) return undefined;
   const roots = (await readMembers(linked, client, options.signal))
-    .filter(({ kind, instance }) => kind.name === nameOf(definition) && keys.includes(instance.key))
+    .filter(({ kind, instance }) => kind.name === nameOfDefinition(definition) && keys.includes(instance.key))
     .flatMap(({ ancestors }) => ancestors.slice(-1));
   for (const outer of new Set(roots.map((root) => root.kind.definition))) {
     const awaited = roots.flatMap((root) => (root.kind.definition === outer ? root.instance.key : []));

@@ -1,13 +1,18 @@
 import { conditionOf, jsonEquals, SlipwayError, textAt } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
 import { remedy } from "@slipway/objects/facts";
-import { type DefinitionStatus, type RolloutGate, statusOf, withdrawnOf } from "../definition/definition-status.ts";
+import {
+  type DefinitionStatus,
+  definitionStatusOf,
+  type RolloutGate,
+  withdrawnRevisionsOf,
+} from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
-import { parseKey } from "../definition/names.ts";
-import { regressionOf } from "../record/failing-conditions.ts";
+import { parseInstanceKey } from "../definition/names.ts";
+import { conditionRegressionOf } from "../record/failing-conditions.ts";
 import { stateOf } from "../release/stored/report.ts";
-import { lastCompleted } from "../release/stored/revisions.ts";
-import { commandTargetOf } from "../release/view/words.ts";
+import { lastCompletedRevision } from "../release/stored/revisions.ts";
+import { commandArgumentsOf } from "../release/view/words.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { watchDefinition, whenDefinitionsSeen } from "./definitions.ts";
 
@@ -41,14 +46,17 @@ export async function followRollout(
   const decide = (definition: KindDefinition | undefined): { readonly failure?: string } | undefined => {
     if (definition === undefined) return { failure: "its definition was deleted" };
     const { state, reason, message } = stateOf(definition);
-    const status = statusOf(definition);
+    const status = definitionStatusOf(definition);
     unchecked = state === "unseen" ? (status.instances ?? 0) : 0;
     if (state === "unseen" || (options.answered && jsonEquals(options.answered, status.rollout?.gate)))
       return undefined;
     const { revision = status.revision } = options;
     if (revision !== status.revision && !hasSameCode(spec, definition.spec)) {
       // It may have been completed while the command followed another kind.
-      if (step === "" && lastCompleted(definition, [...withdrawnOf(definition), status.revision ?? ""]) === revision)
+      if (
+        step === "" &&
+        lastCompletedRevision(definition, [...withdrawnRevisionsOf(definition), status.revision ?? ""]) === revision
+      )
         return {};
       const before = step === "" ? "" : ` Its last state: ${last}`;
       return {
@@ -76,7 +84,7 @@ export async function followRollout(
     if (next !== step && rollout?.gate?.reason === "Wait" && Date.parse(rollout.gate.until ?? "") > deadlineMs)
       onProgress(`${spec.kind}: this command will time out before then. Give it a longer --timeout, or --no-wait.`);
     step = next;
-    target = commandTargetOf(spec.kind, rollout);
+    target = commandArgumentsOf(spec.kind, rollout);
     if (state === "ready" && rollout?.gate !== undefined) options.onGate?.(status);
     return state === "ready" || reason === "Deleting" ? {} : undefined;
   };
@@ -125,11 +133,12 @@ async function explainWaits(
   let said = "";
   for (await pause(EXPLAIN_MS, signal); !signal.aborted; await pause(EXPLAIN_MS, signal)) {
     for (const key of waveOf()) {
-      const { namespace, name } = parseKey(key);
+      const { namespace, name } = parseInstanceKey(key);
       // This only adds detail, so a failed read is no error.
       const instance = await client.get({ group, version, kind, namespace, name }, { signal }).catch(() => undefined);
       const ready = conditionOf(instance, "Ready");
-      const cause = ready?.status === "False" ? textAt(ready, "message") : instance && regressionOf(instance)?.message;
+      const cause =
+        ready?.status === "False" ? textAt(ready, "message") : instance && conditionRegressionOf(instance)?.message;
       if (cause === undefined) continue;
       const line = `  ${key}: ${cause}`;
       if (line !== said && !signal.aborted) onProgress(line);

@@ -1,7 +1,7 @@
-import { statusOf } from "../definition/definition-status.ts";
+import { definitionStatusOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { stageIdOf, stagesOf } from "../release/stored/calendar.ts";
-import { lastCompleted } from "../release/stored/revisions.ts";
+import { lastCompletedRevision } from "../release/stored/revisions.ts";
 import { stageTitleOf } from "../release/view/words.ts";
 
 /**
@@ -13,7 +13,7 @@ export function nextApproval(
   definition: KindDefinition,
   subject: KindDefinition = definition,
 ): { readonly id: string; readonly title: string } | undefined {
-  const { revision, rollout } = statusOf(subject);
+  const { revision, rollout } = definitionStatusOf(subject);
   const { gate, stages: counts = [], passed = [] } = rollout ?? {};
   const stages = stagesOf(definition.spec.rollout ?? {});
   const awaited = gate?.approvals?.find((each) => each.definition === definition.metadata.name);
@@ -22,7 +22,9 @@ export function nextApproval(
     if (gate?.reason === "Approval" && gate.approvals === undefined)
       return subject === definition && at + 1 === gate.stage;
     const isEmpty = counts.length === stages.length && counts[at]?.instances === 0;
-    return stage.approval && lastCompleted(subject) !== revision && !isEmpty && !passed.includes(stageIdOf(stage));
+    return (
+      stage.approval && lastCompletedRevision(subject) !== revision && !isEmpty && !passed.includes(stageIdOf(stage))
+    );
   });
   const stage = stages[index];
   return stage && { id: stageIdOf(stage), title: stageTitleOf(stage, index) };

@@ -3,7 +3,7 @@ import { type JsonObject, type KubeClient, type KubernetesObject, memberAt, obje
 import { gainedRights, hasStatusCode } from "@slipway/objects/facts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 
-export const podRule: JsonObject = { apiGroups: [""], resources: ["pods"], verbs: ["create"] };
+export const podCreationRule: JsonObject = { apiGroups: [""], resources: ["pods"], verbs: ["create"] };
 
 const workloads =
   /^(?:(?:daemonsets|deployments|replicasets|statefulsets)\.apps|(?:cron)?jobs\.batch|replicationcontrollers)$/;
@@ -17,7 +17,7 @@ export function findRoleWithoutPodRight(
   const role = objects.find(
     (each) => each.kind === "ClusterRole" && textAt(each, "metadata", "name") === `slipway:kind:${metadata.name}`,
   );
-  return role && gainedRights([role], [{ rules: [podRule] }]).length > 0 ? role : undefined;
+  return role && gainedRights([role], [{ rules: [podCreationRule] }]).length > 0 ? role : undefined;
 }
 
 /** A kind's objects, with the right to create pods if it has workloads and the publisher may grant it. */
@@ -35,14 +35,16 @@ export async function withPodRight(
   const mayGrant =
     (await may({ verb: "create", resource: "pods" }, publisher)) ||
     ((await may({ ...onRole, verb: "escalate" }, publisher)) && (await may({ ...onRole, verb: "bind" }, publisher)));
-  const rules = [...objectsAt(role, "rules"), podRule];
+  const rules = [...objectsAt(role, "rules"), podCreationRule];
   return objects.map((each) => (each === role && mayGrant ? { ...each, rules } : each));
 }
 
 /** Takes back what {@link withPodRight} has added. An equal rule of the author is another object, and stays. */
 export function withoutPodRight(object: KubernetesObject): KubernetesObject {
   const rules = objectsAt(object, "rules");
-  return rules.includes(podRule) ? { ...object, rules: rules.filter((rule) => rule !== podRule) } : object;
+  return rules.includes(podCreationRule)
+    ? { ...object, rules: rules.filter((rule) => rule !== podCreationRule) }
+    : object;
 }
 
 async function may(resourceAttributes: JsonObject, client: KubeClient): Promise<boolean> {

@@ -1,10 +1,10 @@
 import type { KubeClient, KubernetesObject } from "@slipway/objects";
-import { statusOf } from "../definition/definition-status.ts";
+import { definitionStatusOf } from "../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
 import { schedule } from "../release/decide/schedule.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "../release/stored/instance.ts";
 import type { KindFacts } from "../release/stored/kind.ts";
-import { linkKinds, nameOf } from "../release/stored/links.ts";
+import { groupLinkedKinds, nameOfDefinition } from "../release/stored/links.ts";
 import { type KindStatus, kindStatusOf } from "../release/view/kind-status.ts";
 import { assertKindsServed } from "./await-controller.ts";
 import { findRelease } from "./find-definition.ts";
@@ -16,14 +16,15 @@ export async function readKinds(client: KubeClient, signal: AbortSignal): Promis
   await assertKindsServed(client, signal);
   const definitions = (await client.list(kindDefinitionKind, { signal })).items as readonly KindDefinition[];
   const kinds: KindStatus[] = [];
-  for (const linked of linkKinds(definitions)) kinds.push(...(await readStatuses(linked, linked, client, signal)));
-  return definitions.flatMap((each) => kinds.filter(({ name }) => name === nameOf(each)));
+  for (const linked of groupLinkedKinds(definitions))
+    kinds.push(...(await readStatuses(linked, linked, client, signal)));
+  return definitions.flatMap((each) => kinds.filter(({ name }) => name === nameOfDefinition(each)));
 }
 
 export async function readKind(name: string, client: KubeClient, signal: AbortSignal): Promise<KindStatus> {
   const { definition, linked } = await findRelease(name, {}, client, signal);
   // Revisions hold code, so somebody on call may not be allowed to read them.
-  const revisions = await readStoredRevisions(nameOf(definition), { client, signal }).catch(unlessUnreadable);
+  const revisions = await readStoredRevisions(nameOfDefinition(definition), { client, signal }).catch(unlessUnreadable);
   const [status] = await readStatuses([definition], linked, client, signal, revisions);
   return status as KindStatus; // the definition is among the linked ones
 }
@@ -58,7 +59,7 @@ export async function readServedInstances(
   signal?: AbortSignal,
 ): Promise<readonly RolloutInstance[]> {
   const { group, kind } = definition.spec;
-  if (statusOf(definition).revision === undefined) return [];
+  if (definitionStatusOf(definition).revision === undefined) return [];
   const served = (await client.kinds({ signal })).find((each) => each.group === group && each.kind === kind);
   return served === undefined ? [] : (await client.list(served, { signal })).items.map(rolloutInstanceOf);
 }

@@ -2,7 +2,7 @@
 import { hasReason } from "@slipway/controller";
 import { type KubeClient, type KubernetesObject, objectsAt } from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
-import { statusOf } from "../definition/definition-status.ts";
+import { definitionStatusOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { Forest, type Member } from "../release/decide/trees.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "../release/stored/instance.ts";
@@ -28,7 +28,7 @@ export async function readInstances(
   client: Pick<KubeClient, "list">,
   signal: AbortSignal,
 ): Promise<readonly RolloutInstance[]> {
-  if (definition === undefined || statusOf(definition).revision === undefined) return [];
+  if (definition === undefined || definitionStatusOf(definition).revision === undefined) return [];
   const { group, version, kind } = definition.spec;
   const listed = await client.list({ group, version, kind }, { signal, reduce }).catch(unlessUnreadable);
   return listed?.items.map(rolloutInstanceOf) ?? [];

@@ -1,15 +1,15 @@
 /** Reads what `slipway kinds status KIND` and the dashboard show, with a user's rights. */
 import { namespaces } from "@slipway/controller/kinds";
 import type { KubeClient } from "@slipway/objects";
-import { statusOf } from "../definition/definition-status.ts";
+import { definitionStatusOf } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { schedule } from "../release/decide/schedule.ts";
 import type { KindFacts } from "../release/stored/kind.ts";
-import { nameOf } from "../release/stored/links.ts";
+import { nameOfDefinition } from "../release/stored/links.ts";
 import { kindPhaseOf } from "../release/stored/report.ts";
 import { chooseRelease } from "../release/view/choose-release.ts";
 import { describeRelease } from "../release/view/describe-release.ts";
-import { offersFor } from "../release/view/offers.ts";
+import { releaseOffersFor } from "../release/view/offers.ts";
 import type { ReleaseReading } from "../release/view/release-view.ts";
 import { findRelease } from "./find-definition.ts";
 import { readServedInstances } from "./read-kinds.ts";
@@ -35,14 +35,14 @@ export async function readRelease(
   const byName = new Map(listed?.items.map(({ metadata }) => [metadata.name, metadata]));
   const all = schedule(facts, { nowMs: now.getTime(), findNamespace: (each) => byName.get(each) });
   const kinds = chooseRelease(named, linked);
-  const view = describeRelease(kinds.map(nameOf), all, listed !== undefined);
+  const view = describeRelease(kinds.map(nameOfDefinition), all, listed !== undefined);
   return {
     view,
-    offers: offersFor(kinds.find((each) => nameOf(each) === view.lead.definition) ?? named, kinds),
+    offers: releaseOffersFor(kinds.find((each) => nameOfDefinition(each) === view.lead.definition) ?? named, kinds),
     unreadable: linked.flatMap(({ spec }, index) => (lists[index] === undefined ? spec.kind : [])),
   };
 }
 
 function refusalOf(definition: KindDefinition): KindFacts["refusal"] {
-  return kindPhaseOf(definition) === "Refused" && statusOf(definition).removesUsedField ? "field" : undefined;
+  return kindPhaseOf(definition) === "Refused" && definitionStatusOf(definition).removesUsedField ? "field" : undefined;
 }

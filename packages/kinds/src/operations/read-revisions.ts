@@ -4,8 +4,8 @@ import { hasReason } from "@slipway/controller";
 import { controllerRevisions } from "@slipway/controller/kinds";
 import type { JsonObject, KubeClient, KubernetesObject } from "@slipway/objects";
 import { formatJson, jsonEquals, numberAt, objectAt, sortMembers, textAt } from "@slipway/objects";
-import { declaredOf } from "../definition/declared.ts";
-import { statusOf, withdrawnOf } from "../definition/definition-status.ts";
+import { declarationOfRevision } from "../definition/declared.ts";
+import { definitionStatusOf, withdrawnRevisionsOf } from "../definition/definition-status.ts";
 import { isKnownFormat } from "../definition/format.ts";
 import { hashOf } from "../definition/hash.ts";
 import type { KindCode, KindDefinition } from "../definition/kind-definition.ts";
@@ -33,8 +33,12 @@ export async function revisionOf(
   const nameOf = (hashed: JsonObject): string =>
     `${spec.plural}-${(hashOf(metadata.name ?? "", formatJson(sortMembers(hashed)))).slice(0, 10)}`;
   const { sourceMap: _, ...running } = code;
-  const { revision, completedRevisions = [] } = statusOf(present);
-  const inUse = [revision, ...(present === undefined ? [] : withdrawnOf(present)), ...completedRevisions.toReversed()];
+  const { revision, completedRevisions = [] } = definitionStatusOf(present);
+  const inUse = [
+    revision,
+    ...(present === undefined ? [] : withdrawnRevisionsOf(present)),
+    ...completedRevisions.toReversed(),
+  ];
   const name = nameOf({ ...running, bundle: digestOfCode(bundle) });
   if (name === revision) return { name, code };
   const settingsOf = (each: KindCode): JsonObject => ({ ...each, bundle: "", sourceMap: "", capabilities: "" });
@@ -55,7 +59,7 @@ export async function findRevision(
   access: Access,
 ): Promise<Revision> {
   const own = await revisionOf(definition, present);
-  if (present === undefined || own.name === statusOf(present).revision) return own;
+  if (present === undefined || own.name === definitionStatusOf(present).revision) return own;
   const stored = await readStoredRevisions(definition.metadata.name ?? "", access).catch((error: unknown) =>
     hasReason(error, "Forbidden") ? [] : Promise.reject(error),
   );
@@ -66,7 +70,7 @@ export async function findRevision(
 export function readRevision(stored: KubernetesObject): Revision | undefined {
   const { format, ...code } = objectAt(stored, "data");
   if (!isKnownFormat(format)) return undefined;
-  return { name: stored.metadata.name ?? "", code: code as KindCode, rights: declaredOf(stored)?.rights }; // as `saveRevision` writes it
+  return { name: stored.metadata.name ?? "", code: code as KindCode, rights: declarationOfRevision(stored)?.rights }; // as `saveRevision` writes it
 }
 
 /** Lists the stored revisions of a definition from the cluster, the newest last. */

@@ -1,10 +1,16 @@
 import { hasReason } from "@slipway/controller";
 import type { KubeClient, KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { entriesOf, formatHistory, type HistoryEntry, newHistoryEntry, type Origin } from "../definition/history.ts";
+import {
+  formatHistory,
+  type HistoryEntry,
+  type HistoryStamp,
+  historyEntriesOf,
+  newHistoryEntry,
+} from "../definition/history.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { hasSameCode } from "./follow-rollout.ts";
-import { patchStatus } from "./write-decision.ts";
+import { patchDefinitionStatus } from "./write-decision.ts";
 
 interface Publication {
   readonly definition: KindDefinition;
@@ -19,7 +25,7 @@ const attempts = 10;
 /** Says in a kind's history who has published its new code, and from which commit. If that fails, the controller's entry stays without them. */
 export async function recordPublication(
   { definition, revision, replaced }: Publication,
-  findOrigin: () => Promise<Origin>,
+  findOrigin: () => Promise<HistoryStamp>,
   client: KubeClient,
   signal: AbortSignal,
 ): Promise<void> {
@@ -31,7 +37,7 @@ export async function recordPublication(
     try {
       const live = await client.get(refOf(definition), { signal });
       if (!hasCode(live)) return;
-      const entries = entriesOf(live);
+      const entries = historyEntriesOf(live);
       const last = lastPublished(live);
       // The controller may have been quicker.
       const isObserved =
@@ -43,7 +49,7 @@ export async function recordPublication(
       );
       const index = entries.findLastIndex(({ event }) => event === "published");
       const history = formatHistory(live, isObserved ? entries.with(index, entry) : [...entries, entry]);
-      return void (await patchStatus(live, { history }, client, signal));
+      return void (await patchDefinitionStatus(live, { history }, client, signal));
     } catch (error) {
       if (!hasReason(error, "Conflict")) return;
     }
@@ -51,5 +57,5 @@ export async function recordPublication(
 }
 
 function lastPublished(definition: KubernetesObject | undefined): HistoryEntry | undefined {
-  return definition && entriesOf(definition).findLast(({ event }) => event === "published");
+  return definition && historyEntriesOf(definition).findLast(({ event }) => event === "published");
 }

@@ -18,7 +18,7 @@ import {
   noProtectionWarning,
   protectionBinding,
   protectionObjects,
-  servesProtection,
+  servesProtectionPolicy,
 } from "../definition/protection-policy.ts";
 
 /** Creates what `slipway install --kinds` would, except the pods, so that a kubeconfig is all that a controller needs. */
@@ -55,7 +55,7 @@ export async function setUpController(
 
 /** Creates the policy for protected objects, and the controller's rights to report on it. The controller also runs without them. */
 async function protect(client: KubeClient, onProgress: (line: string) => void, signal: AbortSignal): Promise<void> {
-  if (!servesProtection(await client.kinds({ signal }))) return onProgress(noProtectionWarning);
+  if (!servesProtectionPolicy(await client.kinds({ signal }))) return onProgress(noProtectionWarning);
   try {
     if ((await client.get(protectionBinding, { signal })) !== undefined) return;
     // The binding goes last, because it marks this as done.
@@ -76,7 +76,7 @@ async function upgrade(client: KubeClient, onProgress: (line: string) => void, s
   const crd = await client.get(kindDefinitionCrdRef, { signal });
   if (crd === undefined) return;
   const roles = controllerObjects.filter(({ kind }) => kind === "ClusterRole" || kind === "Role");
-  const policy = servesProtection(await client.kinds({ signal })) ? protectionObjects.slice(0, 1) : [];
+  const policy = servesProtectionPolicy(await client.kinds({ signal })) ? protectionObjects.slice(0, 1) : [];
   // The CRD goes last, because it marks the upgrade as done.
   const outdated =
     installedFormat(crd) < latestFormat

@@ -2,12 +2,12 @@
 import { customResourceDefinitions } from "@slipway/controller/kinds";
 import type { KubeClient, KubernetesObject } from "@slipway/objects";
 import { isKindAbsent, refOf } from "@slipway/objects/cluster";
-import { crdLabel, servedBy } from "../definition/instance-crd.ts";
+import { crdLabel, instancesServedBy } from "../definition/instance-crd.ts";
 import { kindDefinitionKind } from "../definition/kind-definition.ts";
 import { isControllerRunning } from "./await-controller.ts";
 
 /** Says why nothing acts on an instance. Resolves to `undefined` if the object is no instance, or the controller looks after it. */
-export async function explainUnattended(
+export async function explainUnattendedInstance(
   object: KubernetesObject,
   client: KubeClient,
   now: Date,
@@ -32,7 +32,7 @@ export async function findUnpublishedKinds(client: KubeClient): Promise<string[]
   const names: string[] = [];
   for (const crd of crds.filter(({ metadata }) => !published.has(metadata.name))) {
     const { items } = await client
-      .listMetadata(servedBy(crd).kind)
+      .listMetadata(instancesServedBy(crd).kind)
       .catch((error: unknown) => (isKindAbsent(error) ? { items: [] } : Promise.reject(error)));
     if (items.length > 0) names.push(crd.metadata.name ?? "");
   }

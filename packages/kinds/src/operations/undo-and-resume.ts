@@ -2,17 +2,17 @@
 
 import { type Compiled, isJsonObject, type KubeClient, type KubernetesObject, SlipwayError } from "@slipway/objects";
 import { remedy } from "@slipway/objects/facts";
-import { isLatestWithdrawn, statusOf, withdrawnOf } from "../definition/definition-status.ts";
+import { definitionStatusOf, isLatestWithdrawn, withdrawnRevisionsOf } from "../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
 import { releaseOf } from "../release/decide/grouping.ts";
 import { canUndo, hasEarlierRevision, withdrawnAfterUndo } from "../release/decide/return.ts";
 import { rolloutInstanceOf } from "../release/stored/instance.ts";
-import { linkedWith, nameOf } from "../release/stored/links.ts";
+import { kindsLinkedWith, nameOfDefinition } from "../release/stored/links.ts";
 import { stateOf } from "../release/stored/report.ts";
 import { isHaltedBy, resumableRollout } from "../release/stored/resume.ts";
-import { lastCompleted } from "../release/stored/revisions.ts";
-import { firstReleaseOf, latestStatusOf } from "../release/stored/rollout-status.ts";
+import { lastCompletedRevision } from "../release/stored/revisions.ts";
+import { firstReleaseOf, latestRolloutStatusOf } from "../release/stored/rollout-status.ts";
 import type { WaitOptions } from "./await-controller.ts";
 import { refuseUndo, resumeRollout, undoRollout } from "./change-rollout.ts";
 import { isKindDefinition, listInstances } from "./definitions.ts";
@@ -21,7 +21,7 @@ import { followAncestors, followReturn, revisionNameOf } from "./follow-return.t
 import { followRollout, hasSameCode } from "./follow-rollout.ts";
 import { readMembers, unlessUnreadable } from "./read-linked.ts";
 import { findRevision } from "./read-revisions.ts";
-import { originOf } from "./write-decision.ts";
+import { historyStampOf } from "./write-decision.ts";
 
 export interface RolloutChange {
   /** The name of the definition. */
@@ -91,11 +91,11 @@ async function assertAccepted(
   access: Pick<WaitOptions, "client" | "signal">,
 ): Promise<void> {
   const [{ reason, message }, revision] = [stateOf(definition), revisionNameOf(definition)];
-  if (reason !== "NotAllowed" || lastCompleted(definition) !== revision) return;
+  if (reason !== "NotAllowed" || lastCompletedRevision(definition) !== revision) return;
   const published = await findRevision(definition, definition, access);
-  if (statusOf(definition).completedRevisions?.includes(published.name)) return;
+  if (definitionStatusOf(definition).completedRevisions?.includes(published.name)) return;
   const fact = `its new code has reached no instance, so an undo would withdraw the completed revision ${revision}`;
-  throw new SlipwayError(`KindDefinition/${nameOf(definition)}: ${fact}. ${message}`, { code: "USAGE" });
+  throw new SlipwayError(`KindDefinition/${nameOfDefinition(definition)}: ${fact}. ${message}`, { code: "USAGE" });
 }
 
 /** For a rollback to these objects that has not worked: the commands that would still take back the code of its kinds. */
@@ -113,9 +113,11 @@ export async function findUndoCommands(
   const all = (listed?.items ?? []).filter(isKindDefinition);
   const ahead = all
     .filter(canUndo)
-    .filter((each) => wanted.some((other) => nameOf(other) === nameOf(each) && !hasSameCode(other.spec, each.spec)));
+    .filter((each) =>
+      wanted.some((other) => nameOfDefinition(other) === nameOfDefinition(each) && !hasSameCode(other.spec, each.spec)),
+    );
   const targets = ahead.map((each) => {
-    const release = releaseOf(each, linkedWith(each, all));
+    const release = releaseOf(each, kindsLinkedWith(each, all));
     return release.length > 1 ? `${release.at(-1)?.spec.kind} --release` : each.spec.kind;
   });
   return [...new Set(targets)].map((target) => remedy("Undo", target));
@@ -124,15 +126,18 @@ export async function findUndoCommands(
 /** Refuses to undo a completed release once another of its kinds has gone on, which would take back half of it from all tenants at once. */
 function assertWhole(definition: KindDefinition, others: readonly KindDefinition[]): void {
   const revision = revisionNameOf(definition);
-  const together = lastCompleted(definition) === revision ? firstReleaseOf(latestStatusOf(definition)) : undefined;
+  const together =
+    lastCompletedRevision(definition) === revision ? firstReleaseOf(latestRolloutStatusOf(definition)) : undefined;
   const other = others.find((each) =>
-    statusOf(each).completedRevisions?.some((name) => together?.includes(name) && name !== revisionNameOf(each)),
+    definitionStatusOf(each).completedRevisions?.some(
+      (name) => together?.includes(name) && name !== revisionNameOf(each),
+    ),
   );
   if (other === undefined) return;
   const { kind } = definition.spec;
   const fact = `revision ${revision} went out with a revision of ${other.spec.kind} that has been replaced, so its release cannot be undone as a whole`;
   const advice = `Publish the earlier code of both kinds again. If ${other.spec.kind} works with the earlier ${kind}, run: ${remedy("Undo", kind)}`;
-  throw new SlipwayError(`KindDefinition/${nameOf(definition)}: ${fact}. ${advice}`, { code: "USAGE" });
+  throw new SlipwayError(`KindDefinition/${nameOfDefinition(definition)}: ${fact}. ${advice}`, { code: "USAGE" });
 }
 
 async function undoOne(
@@ -143,17 +148,22 @@ async function undoOne(
 ): Promise<Omit<Undo, "spared">> {
   const { client, signal } = options;
   const instances = items.map(rolloutInstanceOf);
-  const { withdrawn, restored, left } = await changeDefinition(nameOf(definition), client, signal, async (found) => ({
-    ...(await undoRollout(found, client, { signal, instances, origin: originOf(options) })),
-    left: withdrawnAfterUndo(found, instances),
-  }));
+  const { withdrawn, restored, left } = await changeDefinition(
+    nameOfDefinition(definition),
+    client,
+    signal,
+    async (found) => ({
+      ...(await undoRollout(found, client, { signal, instances, origin: historyStampOf(options) })),
+      left: withdrawnAfterUndo(found, instances),
+    }),
+  );
   const moved = items.filter((instance) => left.includes(revisionNameOf(instance)));
   return {
-    name: nameOf(definition),
+    name: nameOfDefinition(definition),
     kind: definition.spec.kind,
     revision: withdrawn,
     restored,
-    wasWithdrawn: withdrawnOf(definition).includes(withdrawn),
+    wasWithdrawn: withdrawnRevisionsOf(definition).includes(withdrawn),
     follow: async (timeoutMs) =>
       (await followReturn(definition, { stable: restored, withdrawn: left }, moved, { ...options, timeoutMs })) ??
       followAncestors(definition, linked, moved, { ...options, timeoutMs }),
@@ -174,15 +184,15 @@ export async function resumeKind(
   // A kind that another's undo has halted goes on with that one.
   const isLed = (each: KindDefinition): boolean =>
     !skips.get(each)?.length &&
-    statusOf(each).rollout?.paused === undefined &&
+    definitionStatusOf(each).rollout?.paused === undefined &&
     resumable.some((other) => isHaltedBy(each, other));
   const resumed = resumable.length === 0 ? [definition] : resumable.filter((each) => !isLed(each));
   for (const each of resumed)
-    await changeDefinition(nameOf(each), client, signal, (found) =>
-      resumeRollout(found, client, { skip: skips.get(each), signal, origin: originOf(options) }),
+    await changeDefinition(nameOfDefinition(each), client, signal, (found) =>
+      resumeRollout(found, client, { skip: skips.get(each), signal, origin: historyStampOf(options) }),
     );
   return [...resumed, ...kinds.filter((each) => !resumed.includes(each))].map((each) => ({
-    name: nameOf(each),
+    name: nameOfDefinition(each),
     kind: each.spec.kind,
     revision: revisionNameOf(each),
     follow: (timeoutMs) => followRollout(each, { ...options, timeoutMs, revision: revisionNameOf(each) }),

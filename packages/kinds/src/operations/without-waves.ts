@@ -7,7 +7,7 @@ import {
   type ObjectRef,
   textAt,
 } from "@slipway/objects";
-import { statusOf } from "../definition/definition-status.ts";
+import { definitionStatusOf } from "../definition/definition-status.ts";
 import {
   type KindDefinition,
   type KindSpec,
@@ -16,8 +16,8 @@ import {
   type RolloutStage,
 } from "../definition/kind-definition.ts";
 import { countInstances } from "../definition/names.ts";
-import { nameOf } from "../release/stored/links.ts";
-import { describeChange, describeSchemaChanges, without } from "../schema/describe-changes.ts";
+import { nameOfDefinition } from "../release/stored/links.ts";
+import { describeSchemaChanges, describeValueChange, without } from "../schema/describe-changes.ts";
 import { unlessUnreadable } from "./read-linked.ts";
 
 /**
@@ -25,13 +25,15 @@ import { unlessUnreadable } from "./read-linked.ts";
  *
  * @param input all objects that are applied along with it
  */
-export async function describeSettings(
+export async function describeSettingChanges(
   definition: KindDefinition,
   input: readonly JsonObject[],
   reader: Pick<KubeClient, "get" | "list">,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const present = (await listDefinitions(reader, signal)).find((each) => nameOf(each) === nameOf(definition));
+  const present = (await listDefinitions(reader, signal)).find(
+    (each) => nameOfDefinition(each) === nameOfDefinition(definition),
+  );
   if (present === undefined) return [];
   return [
     ...compareSpecs(present.spec, definition.spec),
@@ -59,11 +61,11 @@ function compareSpecs(from: KindSpec, to: KindSpec): readonly string[] {
     ...["protectedBy", "scale"].flatMap((setting) =>
       from[setting] !== undefined && to[setting] === undefined
         ? `${setting} is removed, so ${losses[setting]}`
-        : describeChange(setting, from[setting], to[setting]),
+        : describeValueChange(setting, from[setting], to[setting]),
     ),
     ...compareRollouts(from.rollout, to.rollout),
     ...["version", "formerVersions", "shortNames", "categories", "credentials", "holdsData"].flatMap((setting) =>
-      describeChange(setting, from[setting], to[setting]),
+      describeValueChange(setting, from[setting], to[setting]),
     ),
     ...["renamed", "columns", "catalog"].flatMap((setting) =>
       jsonEquals(from[setting], to[setting]) ? [] : `the setting ${setting} changes`,
@@ -83,7 +85,7 @@ function compareRollouts(from: RolloutSettings = {}, to: RolloutSettings = {}): 
     ),
     ...without(to.hold, from.hold).map((name) => `the namespace ${name} is now held`),
     ...without(Object.keys({ ...from, ...to }), ["hold"]).flatMap((key) =>
-      describeChange(`rollout.${key}`, from[key], to[key]),
+      describeValueChange(`rollout.${key}`, from[key], to[key]),
     ),
   ];
 }
@@ -94,7 +96,7 @@ async function compareTenantRoles(
   reader: Pick<KubeClient, "get">,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const own = `slipway:kind:${nameOf(definition)}`;
+  const own = `slipway:kind:${nameOfDefinition(definition)}`;
   const isGiven = (name: string): boolean => input.some((each) => textAt(each, "metadata", "name") === name);
   if (!isGiven(own)) return []; // another set has its roles
   const ref = {
@@ -131,7 +133,7 @@ export async function findSharedReads(
   return (await listDefinitions(client, signal)).flatMap((definition) => {
     const [{ kind, scope, reads, clusterReads, fixedReads }, { instances = 0 }] = [
       definition.spec,
-      statusOf(definition),
+      definitionStatusOf(definition),
     ];
     const read = changed.filter((ref) => {
       const resource = resources.get(`${ref.group}/${ref.kind}`) ?? "";

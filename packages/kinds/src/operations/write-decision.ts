@@ -4,24 +4,24 @@ import { refOf } from "@slipway/objects/cluster";
 import { hasStatusCode } from "@slipway/objects/facts";
 import { type DefinitionStatus, type RolloutStatus, withdrawnAnnotation } from "../definition/definition-status.ts";
 import {
-  entriesOf,
   formatHistory,
   formatUndoneAnnotation,
   type HistoryEntry,
-  type Origin,
+  type HistoryStamp,
+  historyEntriesOf,
   undoneAnnotation,
 } from "../definition/history.ts";
 import { withOutdatedGate } from "../release/stored/rollout-status.ts";
 import type { WaitOptions } from "./await-controller.ts";
 
-export const decisionManager = "slipway-kinds";
+export const decisionFieldManager = "slipway-kinds";
 
 export interface DecisionOptions extends RequestOptions {
   /** Who has decided and when, for the kind's history. @default the decision is not recorded */
-  readonly origin?: Origin | undefined;
+  readonly origin?: HistoryStamp | undefined;
 }
 
-export function originOf({ now, user }: Pick<WaitOptions, "now" | "user">): Origin {
+export function historyStampOf({ now, user }: Pick<WaitOptions, "now" | "user">): HistoryStamp {
   return { time: now().toISOString(), user };
 }
 
@@ -34,12 +34,12 @@ export function writeRollout(
 ): Promise<KubernetesObject> {
   const rollout = withOutdatedGate(status);
   const write = (history?: JsonObject): Promise<KubernetesObject> =>
-    patchStatus(definition, { rollout, history }, client, signal);
+    patchDefinitionStatus(definition, { rollout, history }, client, signal);
   if (entry === undefined) return write();
-  return write(formatHistory(definition, [...entriesOf(definition), entry])).catch(ifRefused(write));
+  return write(formatHistory(definition, [...historyEntriesOf(definition), entry])).catch(ifRefused(write));
 }
 
-export function writeWithdrawn(
+export function writeWithdrawnRevisions(
   definition: KubernetesObject,
   withdrawn: readonly string[],
   entry: HistoryEntry | undefined,
@@ -49,7 +49,7 @@ export function writeWithdrawn(
   const write = (more = {}): Promise<KubernetesObject> => {
     const value = { ...definition.metadata.annotations, [withdrawnAnnotation]: withdrawn.join(","), ...more };
     const operations = [unchanged(definition), { op: "add", path: "/metadata/annotations", value } as const];
-    return client.patch(refOf(definition), operations, { fieldManager: decisionManager, signal });
+    return client.patch(refOf(definition), operations, { fieldManager: decisionFieldManager, signal });
   };
   if (entry === undefined) return write();
   return write({ [undoneAnnotation]: formatUndoneAnnotation(entry) }).catch(ifRefused(write));
@@ -61,7 +61,7 @@ function ifRefused(alone: () => Promise<KubernetesObject>): (error: unknown) => 
     [400, 403, 413, 422, 500].some((code) => hasStatusCode(error, code)) ? alone() : Promise.reject(error);
 }
 
-export function patchStatus(
+export function patchDefinitionStatus(
   definition: KubernetesObject,
   fields: Pick<DefinitionStatus, "rollout" | "history">,
   client: KubeClient,
@@ -71,7 +71,7 @@ export function patchStatus(
     value === undefined ? [] : [{ op: "add", path: `/status/${name}`, value }],
   );
   const ref = { ...refOf(definition), subresource: "status" };
-  return client.patch(ref, [unchanged(definition), ...operations], { fieldManager: decisionManager, signal });
+  return client.patch(ref, [unchanged(definition), ...operations], { fieldManager: decisionFieldManager, signal });
 }
 
 function unchanged({ metadata }: KubernetesObject): JsonPatchOperation {

@@ -2,26 +2,26 @@ import { textAt } from "@slipway/objects";
 import type { Revision } from "../definition/revision.ts";
 import type { InstanceController } from "../instances/instance-controller.ts";
 import { briefFaultMs } from "../instances/timing.ts";
-import type { Effects } from "../release/stored/kind.ts";
+import type { InstanceEffects } from "../release/stored/kind.ts";
 import type { KindRevisions } from "../release/stored/revisions.ts";
-import type { CheckFailure } from "../release/view/describe-rejection.ts";
-import type { FindNested } from "./instances/preview.ts";
+import type { RevisionCheckFailure } from "../release/view/describe-rejection.ts";
+import type { FindNestedKind } from "./instances/preview.ts";
 import { previewInstances } from "./instances/preview-instances.ts";
 
 const patienceMs = { outage: 120_000, authorization: briefFaultMs } as const;
 
-export interface CheckContext {
+export interface RevisionCheckContext {
   /** Whether the definition has changed, which ends the check early. Its result is then never stored. */
   readonly isObsolete: () => boolean;
-  readonly findNested: FindNested;
+  readonly findNested: FindNestedKind;
 }
 
-export interface CheckResult {
+export interface RevisionCheckResult {
   /** The instances whose children the revision is known to leave as they are. */
   readonly unaffected: ReadonlySet<string>;
-  readonly effects?: ReadonlyMap<string, Effects | undefined>;
+  readonly effects?: ReadonlyMap<string, InstanceEffects | undefined>;
   /** The instances that the revision would break. Those that fail today are not among them. */
-  readonly failures: readonly CheckFailure[];
+  readonly failures: readonly RevisionCheckFailure[];
 }
 
 /**
@@ -32,8 +32,8 @@ export async function checkRevision(
   { revisions, stable }: KindRevisions,
   keys: readonly string[],
   controller: InstanceController,
-  { isObsolete, findNested }: CheckContext,
-): Promise<CheckResult> {
+  { isObsolete, findNested }: RevisionCheckContext,
+): Promise<RevisionCheckResult> {
   // An instance whose render fails today has nothing to lose, and each of its renders may run into the time limit.
   const rendering = controller.kind.instances
     .summaries(keys)

@@ -3,7 +3,7 @@
  * share one `render`.
  */
 import { groupBy, remedy, splitRemedies } from "@slipway/objects/facts";
-import { parseKey } from "../definition/names.ts";
+import { parseInstanceKey } from "../definition/names.ts";
 import { matchName } from "../record/name-patterns.ts";
 import type { InstancePreview } from "./instances/preview.ts";
 
@@ -16,7 +16,7 @@ export function withCommonRemedies<Preview extends InstancePreview>(previews: re
   const offered = new Set(split.flatMap(({ remedies }) => remedies.map(({ text }) => text)));
   const annotations = [...offered].filter((line) => line.startsWith("annotate("));
   const refusals = split.map(({ preview, texts, remedies }) => {
-    const { name, namespace } = parseKey(preview.instance);
+    const { name, namespace } = parseInstanceKey(preview.instance);
     const message = texts.join("\n");
     const cause = message.replace(/[\w.-]+/g, (word) => (word.includes(name) || word === namespace ? "" : word));
     return { preview, texts, cause, lines: remedies.map(({ text }) => narrowed(text, annotations, message, name)) };

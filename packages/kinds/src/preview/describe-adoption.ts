@@ -29,7 +29,7 @@ export interface AdoptedChild {
   readonly restarts: boolean;
   /** The fields of a Secret whose present values are replaced or removed. */
   readonly lostValues: readonly string[];
-  /** Whether the object loses the mark by which a tool other than Helm was to keep it. */
+  /** Whether the adoption removes a label or annotation that tells a tool other than Helm, such as Argo CD, not to prune the object. */
   readonly losesKeepMark: boolean;
 }
 

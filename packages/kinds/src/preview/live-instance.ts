@@ -15,19 +15,19 @@ import {
 } from "@slipway/objects";
 import { decodedDataOf, encodeBase64, SecretValues } from "@slipway/objects/secrets";
 import { type Capabilities, type KindDefinition, kindsNamespace } from "../definition/kind-definition.ts";
-import { formatKey, secretLabel } from "../definition/names.ts";
+import { formatKey, generatedSecretLabel } from "../definition/names.ts";
 import { isSameCode } from "../definition/packed-code.ts";
-import { listObjectsOf } from "../instances/cache/list-objects.ts";
-import { servedAmong } from "../instances/cache/resources.ts";
-import { clusterSource } from "../instances/render/cluster-source.ts";
-import { masked } from "../instances/render/mask-object.ts";
+import { listObjectsOfInstances } from "../instances/cache/list-objects.ts";
+import { servedResourcesAmong } from "../instances/cache/resources.ts";
+import { clusterObjectSource } from "../instances/render/cluster-source.ts";
+import { withSecretsMasked } from "../instances/render/mask-object.ts";
 import { capabilitiesFor } from "../instances/render/revision-capabilities.ts";
 import { findDefinition } from "../operations/find-definition.ts";
 import { isManagedBy } from "../record/owners.ts";
-import { parentOf } from "../record/parent.ts";
+import { instanceAsParent } from "../record/parent.ts";
 import { publicNamesOf } from "../render/chart-read.ts";
 import { selectionOf } from "../render/lookup-rules.ts";
-import { placeholderFor } from "../render/placeholder.ts";
+import { secretPlaceholderFor } from "../render/placeholder.ts";
 import type { Lookup } from "../render/renderer.ts";
 
 export interface LiveInstance {
@@ -76,21 +76,22 @@ export async function readLiveInstance(
     throw new SlipwayError(`the cluster has no ${kind} ${formatKey({ ...wanted, namespace })}.`, { code: "USAGE" });
   }
   const local = typeof source === "string" ? await withCodeOf(instance, published, client, signal) : source;
-  const parent = parentOf(instance, published.metadata.name ?? "");
+  const parent = instanceAsParent(instance, published.metadata.name ?? "");
   const kinds = await client.kinds({ signal });
   const secrets = new SecretValues();
   for (const name of publicNamesOf(local.spec, wanted.name)) secrets.addPublicName(name);
-  const objects = await listObjectsOf([parent], servedAmong(creates, kinds), client, signal);
+  const objects = await listObjectsOfInstances([parent], servedResourcesAmong(creates, kinds), client, signal);
   const children = objects.filter((object) => isManagedBy(parent, object));
-  for (const each of objects) if (each.metadata.labels?.[secretLabel]) secrets.addGenerated(decodedDataOf(each));
-  const mask = <Value extends JsonValue>(value: Value): Value => masked(value, secrets);
+  for (const each of objects)
+    if (each.metadata.labels?.[generatedSecretLabel]) secrets.addGenerated(decodedDataOf(each));
+  const mask = <Value extends JsonValue>(value: Value): Value => withSecretsMasked(value, secrets);
   const replacedSecrets = new Set(objects.filter(isSecret).map(({ metadata }) => metadata.name ?? ""));
   const replaced = (objects: readonly KubernetesObject[]): KubernetesObject[] => {
     secrets.addObjects(objects);
     for (const { metadata } of objects.filter(isSecret)) replacedSecrets.add(metadata.name ?? "");
     return objects.map(withPlaceholders).map(mask);
   };
-  const cluster = clusterSource({ client, kinds, signal });
+  const cluster = clusterObjectSource({ client, kinds, signal });
   const read = async (lookup: Lookup): Promise<readonly KubernetesObject[]> =>
     replaced(await cluster.find(selectionOf(lookup, cluster.scopeOf(lookup.resource), { ...local.spec, namespace })));
   const inVersion = async (child: KubernetesObject, other: string): Promise<KubernetesObject | undefined> =>
@@ -135,7 +136,7 @@ function withPlaceholders(object: KubernetesObject): KubernetesObject {
   const { [lastAppliedAnnotation]: __, ...annotations } = metadata.annotations ?? {};
   const data = Object.entries(textMapAt(object, "data")).map(([key, text]) => [
     key,
-    text && encodeBase64(placeholderFor(key)),
+    text && encodeBase64(secretPlaceholderFor(key)),
   ]);
   return {
     ...object,

@@ -1,10 +1,10 @@
 import { hostWithTimers } from "@slipway/controller";
-import { type KindOptions, type KindState, RunningKind } from "../instances/cache/running-kind.ts";
+import { type KindState, RunningKind, type RunningKindOptions } from "../instances/cache/running-kind.ts";
 
 /** Watches a kind with a user's rights, for a preview. Resolves once the watches are complete, have failed or are aborted. */
 export async function openKind(
   state: KindState,
-  options: Omit<KindOptions, "childClient" | "host">,
+  options: Omit<RunningKindOptions, "childClient" | "host">,
   onListed?: () => void,
 ): Promise<RunningKind> {
   const host = hostWithTimers({ now: () => new Date(), logError: () => {} });

@@ -17,7 +17,7 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { SecretValues } from "@slipway/objects/secrets";
-import { statusOf } from "../definition/definition-status.ts";
+import { definitionStatusOf } from "../definition/definition-status.ts";
 import { type KindDefinition, kindsNamespace } from "../definition/kind-definition.ts";
 import { formatKey } from "../definition/names.ts";
 import type { Revision } from "../definition/revision.ts";
@@ -25,26 +25,26 @@ import type { RunningKind } from "../instances/cache/running-kind.ts";
 import { describeOtherParent } from "../instances/cluster/find-parent.ts";
 import { type HookPreview, previewHooks } from "../instances/hooks/plan-hooks.ts";
 import { type AdoptionPlan, planAdoption, valuesOfSeeds } from "../instances/ownership/adopt-children.ts";
-import { secretWith } from "../instances/secrets/generated-secret.ts";
-import { type Seed, textOfEntry } from "../instances/secrets/seed-secret.ts";
+import { generatedSecretWith } from "../instances/secrets/generated-secret.ts";
+import { type SecretSeed, textOfSecretEntry } from "../instances/secrets/seed-secret.ts";
 import { describeChildProblem, findingOfRefusal } from "../instances/status/refusals.ts";
 import type { AdoptionSteps } from "../operations/adopt-instances.ts";
 import { applyInstance } from "../operations/apply-instance.ts";
 import { findDefinition } from "../operations/find-definition.ts";
 import { readRevision, revisionOf } from "../operations/read-revisions.ts";
-import { formerEntriesOf, isAdoptable } from "../record/adoption-marks.ts";
+import { adoptedManagedFieldsOf, isAdoptable } from "../record/adoption-marks.ts";
 import { isManagedBy } from "../record/owners.ts";
-import { parentOf } from "../record/parent.ts";
-import { revisionFor } from "../release/decide/assignment.ts";
-import { isPaused, pausedAnnotation } from "../release/stored/instance.ts";
-import { assignmentOf } from "../release/stored/revisions.ts";
+import { instanceAsParent } from "../record/parent.ts";
+import { assignedRevisionOf } from "../release/decide/assignment.ts";
+import { isInstancePaused, pausedAnnotation } from "../release/stored/instance.ts";
+import { revisionAssignmentOf } from "../release/stored/revisions.ts";
 import type { Renderer } from "../render/renderer.ts";
-import { entryOfKey, keyOfEntry } from "../render/secret-keys.ts";
+import { keyOfSecretEntry, secretEntryOfKey } from "../render/secret-keys.ts";
 import { type AdoptedChild, describeAdoption } from "./describe-adoption.ts";
 import { openKind } from "./open-kind.ts";
 
 /** The entry of a Secret whose value `secret(key)` is to take. */
-type SeedSource = Omit<Seed, "value">;
+type SeedSource = Omit<SecretSeed, "value">;
 
 interface PreviewOptions {
   readonly client: KubeClient;
@@ -108,7 +108,7 @@ async function previewInstance(given: KubernetesObject, options: PreviewOptions)
   const manifest = toManifest(given, definition, options.namespace);
   const live = await client.get(refOf(manifest), { signal });
   const instance = await applyInstance(manifest, client, { dryRun: true, signal });
-  const parent = parentOf(instance, definition.metadata.name ?? "");
+  const parent = instanceAsParent(instance, definition.metadata.name ?? "");
   const isStored = live !== undefined && jsonEquals(contentOf(live), contentOf(instance));
   const steps = {
     parent,
@@ -126,7 +126,7 @@ async function previewInstance(given: KubernetesObject, options: PreviewOptions)
     refusals: [refusal],
   });
   if (instance.metadata.deletionTimestamp !== undefined) return refused("it is being deleted.");
-  if (isPaused(instance)) return refused(`it is paused. Remove the annotation ${pausedAnnotation} first.`);
+  if (isInstancePaused(instance)) return refused(`it is paused. Remove the annotation ${pausedAnnotation} first.`);
   const revision = await revisionToRun(instance, definition, options);
   if (revision === undefined) return refused("the controller has stored no revision of its kind for it to run.");
 
@@ -134,7 +134,7 @@ async function previewInstance(given: KubernetesObject, options: PreviewOptions)
   const secrets = new SecretValues();
   const request = { parent, revision, secrets, cached: kind.children.of(parent) };
   const mayAdopt = (object: KubernetesObject): boolean =>
-    isAdoptable(object, parent) && (!isManagedBy(parent, object) || formerEntriesOf(object, parent).length > 0);
+    isAdoptable(object, parent) && (!isManagedBy(parent, object) || adoptedManagedFieldsOf(object, parent).length > 0);
   const planning = { reader: readingOnce(client), mayAdopt, checksCreations: true };
   const unseeded = await planAdoption(request, kind, planning);
   const seeds = "state" in unseeded ? [] : await readSeeds(unseeded, parent, options);
@@ -153,15 +153,15 @@ async function previewInstance(given: KubernetesObject, options: PreviewOptions)
   return {
     steps: {
       ...steps,
-      secret: plan.keys.length === 0 ? undefined : secretWith(parent, valuesOfSeeds(plan.seeds)),
+      secret: plan.keys.length === 0 ? undefined : generatedSecretWith(parent, valuesOfSeeds(plan.seeds)),
       chosenKeys: seeds.map(({ key }) => key),
       objects: plan.existing.filter((object) => mayAdopt(object) || isUnfinished(object)),
     },
     children: describeAdoption(pass, adopted, parent, secrets),
     hooks: previewHooks(pass, context),
     hookKeys: pass.hooks.map(({ key }) => key),
-    seeds: plan.seeds.map(({ value: _, ...source }) => ({ ...source, key: keyOfEntry(source.key) })),
-    newKeys: adopted.length === 0 ? [] : plan.newKeys.map(keyOfEntry),
+    seeds: plan.seeds.map(({ value: _, ...source }) => ({ ...source, key: keyOfSecretEntry(source.key) })),
+    newKeys: adopted.length === 0 ? [] : plan.newKeys.map(keyOfSecretEntry),
     waits,
     refusals: [...others.filter((other) => other !== undefined), ...problems.map((message) => secrets.mask(message))],
   };
@@ -192,8 +192,8 @@ async function revisionToRun(
   { client, signal }: PreviewOptions,
 ): Promise<Revision | undefined> {
   const own = await revisionOf(definition, definition);
-  const names = [textAt(instance, "status", "revision"), statusOf(definition).revision ?? ""].filter(Boolean);
-  const name = revisionFor(instance, assignmentOf(definition, names), names);
+  const names = [textAt(instance, "status", "revision"), definitionStatusOf(definition).revision ?? ""].filter(Boolean);
+  const name = assignedRevisionOf(instance, revisionAssignmentOf(definition, names), names);
   if (name === own.name) return own;
   const stored = name && (await client.get({ ...controllerRevisions, namespace: kindsNamespace, name }, { signal }));
   return stored ? readRevision(stored) : undefined;
@@ -215,16 +215,16 @@ async function readSeeds(
   plan: AdoptionPlan,
   parent: Parent,
   { client, signal, seeds, seedNamespace }: PreviewOptions,
-): Promise<readonly Seed[]> {
+): Promise<readonly SecretSeed[]> {
   const { object: instance } = parent;
   const isHandedOver = plan.secret !== undefined && plan.existing.every((each) => isManagedBy(parent, each));
-  const found: Seed[] = [];
+  const found: SecretSeed[] = [];
   for (const source of seeds) {
     const { key, secret: name, entry } = source;
-    const stored = [entryOfKey(key), key].find((each) => plan.keys.includes(each));
+    const stored = [secretEntryOfKey(key), key].find((each) => plan.keys.includes(each));
     if (stored === undefined) {
       const fact = `${instance.kind} ${formatKey(instance.metadata)} does not call secret(${JSON.stringify(key)})`;
-      throw new SlipwayError(`${fact}. Its keys are: ${plan.keys.map(keyOfEntry).join(", ") || "none"}.`, {
+      throw new SlipwayError(`${fact}. Its keys are: ${plan.keys.map(keyOfSecretEntry).join(", ") || "none"}.`, {
         code: "USAGE",
       });
     }
@@ -234,7 +234,7 @@ async function readSeeds(
       throw new SlipwayError(`${fact}. Write --secret ${key}=NAMESPACE/SECRET/KEY, or pass -n.`, { code: "USAGE" });
     }
     const ref = { group: "", version: "v1", kind: "Secret", namespace, name };
-    const value = textOfEntry(await client.get(ref, { signal }), entry);
+    const value = textOfSecretEntry(await client.get(ref, { signal }), entry);
     if (value !== undefined) found.push({ ...source, key: stored, namespace, value });
     else if (!isHandedOver) {
       const fact = `${formatReference(ref)} does not exist, or has no text under the key ${JSON.stringify(entry)}.`;

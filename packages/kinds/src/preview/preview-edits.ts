@@ -4,12 +4,12 @@ import { estimatingDryRuns, fieldManagerOf, mapBounded, readingOnce, shortName }
 import type { KubeClient, KubernetesObject } from "@slipway/objects";
 import { groupBy, isInstance } from "@slipway/objects/facts";
 import { formatKey } from "../definition/names.ts";
-import { faultOf } from "../instances/cluster/faults.ts";
-import { isPaused, pausedAnnotation } from "../release/stored/instance.ts";
+import { transientFaultOf } from "../instances/cluster/faults.ts";
+import { isInstancePaused, pausedAnnotation } from "../release/stored/instance.ts";
 import type { Renderer } from "../render/renderer.ts";
 import type { InstancePreview } from "./instances/preview.ts";
 import { previewInstance } from "./instances/preview-instance.ts";
-import { asEdited, describeUnpreviewed, loadChildren, mayChangeRender } from "./instances/preview-nested.ts";
+import { asEditedInstance, describeUnpreviewed, loadChildren, mayChangeRender } from "./instances/preview-nested.ts";
 import { previewsForReader } from "./preview-for-reader.ts";
 import { planningClient } from "./preview-lookups.ts";
 import { PublishedKinds } from "./published-kinds.ts";
@@ -36,7 +36,9 @@ export async function previewEdits(
   const onEstimate = (): void => {
     isEstimated = true;
   };
-  const client = planningClient(estimatingDryRuns(cluster, (error) => faultOf(error) === "authorization", onEstimate));
+  const client = planningClient(
+    estimatingDryRuns(cluster, (error) => transientFaultOf(error) === "authorization", onEstimate),
+  );
   await using published = new PublishedKinds({ client, kinds: await client.kinds({ signal }), renderer, signal });
   const edits: EditPreview[] = [];
   for (const some of groupBy(updates, ({ target: { ref } }) => `${ref.group}/${ref.kind}`).values()) {
@@ -87,7 +89,7 @@ async function render(change: Update, live: KubernetesObject, access: Access): P
   if (opened === undefined || revision === undefined) return "its revision is not stored";
   const { kind, addRunningSecrets } = opened;
   const answer = await client.apply(change.body, { fieldManager: manager, dryRun: true, force: true, signal });
-  const next = asEdited(answer, live, change, true);
+  const next = asEditedInstance(answer, live, change, true);
   using _children = await loadChildren(next, kind);
   const previewOptions = { reader, addRunningSecrets, findNested: published.find, stored: live };
   const { fault, values: _, newHooks: __, ...preview } = await previewInstance(next, revision, kind, previewOptions);
@@ -99,5 +101,5 @@ async function render(change: Update, live: KubernetesObject, access: Access): P
     if (present?.failure?.reason === failure.reason && present.failure.isNew) return failure.message;
   }
   const paused = `It is paused, so this happens only once the annotation ${pausedAnnotation} is removed`;
-  return isPaused(next) ? { ...preview, warnings: [paused, ...warnings] } : preview;
+  return isInstancePaused(next) ? { ...preview, warnings: [paused, ...warnings] } : preview;
 }

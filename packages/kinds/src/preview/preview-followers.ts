@@ -5,20 +5,20 @@ import { refOf } from "@slipway/objects/cluster";
 import { groupBy, keptPodsOf } from "@slipway/objects/facts";
 import { decodedDataOf, SecretValues } from "@slipway/objects/secrets";
 import { type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
-import { notedSecretOf, secretRefOf } from "../instances/secrets/generated-secret.ts";
+import { generatedSecretRefOf, notedSecretNameOf } from "../instances/secrets/generated-secret.ts";
 import { type ConfigSource, configSourcesOf } from "../instances/workloads/config-sources.ts";
 import { unlessUnreadable } from "../operations/read-linked.ts";
 import { recordedChildren } from "../record/children.ts";
-import { parentOf } from "../record/parent.ts";
-import { isPaused } from "../release/stored/instance.ts";
+import { instanceAsParent } from "../record/parent.ts";
+import { isInstancePaused } from "../release/stored/instance.ts";
 import { type ChildChange, maskNames } from "./instances/describe-plan.ts";
-import { type Follower, findLookupFollowers, isConfig, type PlanAccess } from "./preview-lookups.ts";
+import { type ConfigFollower, findLookupFollowers, isSecretOrConfigMap, type PlanAccess } from "./preview-lookups.ts";
 
 /** The workloads that restart, by the changed Secret or ConfigMap. Kinds whose instances the caller may not list are left out. */
-export async function findFollowers(
+export async function findConfigFollowers(
   changes: readonly ChildChange[],
   access: PlanAccess,
-): Promise<ReadonlyMap<ObjectKey, readonly Follower[]>> {
+): Promise<ReadonlyMap<ObjectKey, readonly ConfigFollower[]>> {
   const { reader, signal } = access;
   const written = new Map(changes.filter(changesContent).map((each) => [formatObjectKey(each.ref), each]));
   if (written.size === 0) return new Map();
@@ -33,8 +33,8 @@ export async function findFollowers(
       followersIn(instance)
         .filter(({ source }) => written.has(source))
         .map((follower) => {
-          const parent = parentOf(instance, metadata.name ?? "");
-          return { ...follower, generated: notedSecretOf(parent) ? secretRefOf(parent) : undefined };
+          const parent = instanceAsParent(instance, metadata.name ?? "");
+          return { ...follower, generated: notedSecretNameOf(parent) ? generatedSecretRefOf(parent) : undefined };
         }),
     );
   });
@@ -56,7 +56,7 @@ export async function findFollowers(
 
 function changesContent(change: ChildChange): boolean {
   const { action, ref } = change;
-  if (!isConfig(ref)) return false;
+  if (!isSecretOrConfigMap(ref)) return false;
   return action === "change" ? entriesOf(change).length > 0 : action !== "keep";
 }
 
@@ -68,8 +68,8 @@ function mayFollow({ spec: { creates, reads = [], fixedReads = [] } }: KindDefin
 }
 
 /** An instance's workloads that follow a Secret or ConfigMap of others. Its own preview covers the sources that are its children. */
-function followersIn(instance: KubernetesObject): readonly Follower[] {
-  const children = isPaused(instance) ? [] : recordedChildren(instance);
+function followersIn(instance: KubernetesObject): readonly ConfigFollower[] {
+  const children = isInstancePaused(instance) ? [] : recordedChildren(instance);
   const own = new Set(children.map((child) => formatObjectKey(refOfChild(child))));
   return children.flatMap((child) =>
     Object.keys(objectAt(child, "followedConfig")).flatMap((followed) => {

@@ -6,7 +6,7 @@ import { mapTexts } from "../instances/render/mask-object.ts";
 import { withCommonRemedies } from "./common-remedies.ts";
 import type { PlannedConsequence } from "./instances/describe-plan.ts";
 import type { InstancePreview } from "./instances/preview.ts";
-import { findFollowers } from "./preview-followers.ts";
+import { findConfigFollowers } from "./preview-followers.ts";
 import type { PlanAccess } from "./preview-lookups.ts";
 
 /** Adds the new workloads and the restarts in other instances, makes remedies suit all, and masks the secrets in the names of objects. */
@@ -14,7 +14,7 @@ export async function previewsForReader<Preview extends InstancePreview>(
   previews: readonly Preview[],
   access: PlanAccess,
 ): Promise<readonly Preview[]> {
-  const followers = await findFollowers(
+  const followers = await findConfigFollowers(
     previews.flatMap(({ changes }) => changes),
     access,
   );

@@ -14,7 +14,7 @@ import { keyOf } from "@slipway/objects/facts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { unlessUnreadable } from "../operations/read-linked.ts";
 import { recordedChildren } from "../record/children.ts";
-import { isPaused } from "../release/stored/instance.ts";
+import { isInstancePaused } from "../release/stored/instance.ts";
 import type { Renderer } from "../render/renderer.ts";
 import type { InstancePreview } from "./instances/preview.ts";
 import { previewInstance } from "./instances/preview-instance.ts";
@@ -22,7 +22,7 @@ import { loadChildren } from "./instances/preview-nested.ts";
 import { PublishedKinds } from "./published-kinds.ts";
 
 /** A workload that restarts because of a Secret or a ConfigMap which is no child of its instance. */
-export interface Follower {
+export interface ConfigFollower {
   readonly instance: ObjectRef;
   readonly workload: ObjectRef;
   readonly source: ObjectKey;
@@ -43,7 +43,7 @@ export interface PlanAccess {
   readonly signal: AbortSignal;
 }
 
-export function isConfig({ group, kind }: ObjectRef): boolean {
+export function isSecretOrConfigMap({ group, kind }: ObjectRef): boolean {
   return group === "" && (kind === "Secret" || kind === "ConfigMap");
 }
 
@@ -51,7 +51,7 @@ export function planningClient(client: KubeClient): PlanningClient {
   const upcoming = new Map<ObjectKey, KubernetesObject>();
   const apply: KubeClient["apply"] = async (object, options) => {
     const answer = await client.apply(object, options);
-    if (isConfig(refOf(answer))) upcoming.set(keyOf(answer), answer);
+    if (isSecretOrConfigMap(refOf(answer))) upcoming.set(keyOf(answer), answer);
     return answer;
   };
   return { ...client, apply, upcoming };
@@ -62,7 +62,7 @@ export async function findLookupFollowers(
   written: readonly ObjectKey[],
   definitions: readonly KindDefinition[],
   access: PlanAccess,
-): Promise<readonly Follower[]> {
+): Promise<readonly ConfigFollower[]> {
   const { client, reader, renderer, signal } = access;
   const nests = ({ spec }: KindDefinition): boolean =>
     definitions.some(({ metadata }) => spec.creates.includes(metadata.name ?? ""));
@@ -72,7 +72,7 @@ export async function findLookupFollowers(
     const readers = definitions.filter(({ spec }) => spec.reads?.includes(`${source.kind.toLowerCase()}s`));
     const relatives = readers.length === 0 ? [] : await relativesOf(source, definitions, access);
     return relatives
-      .filter((each) => isOfKind(refOf(each), readers) && !isPaused(each))
+      .filter((each) => isOfKind(refOf(each), readers) && !isInstancePaused(each))
       .map((instance) => ({ source, instance }));
   });
   const kinds = await client.kinds({ signal });
@@ -88,7 +88,7 @@ async function findRestarted(
   source: ObjectRef,
   published: PublishedKinds,
   reader: Reader,
-): Promise<readonly Follower[]> {
+): Promise<readonly ConfigFollower[]> {
   const opened = await published.find(refOf(instance));
   const revision = await opened?.revisionFor(instance);
   if (opened === undefined || revision === undefined) return [];

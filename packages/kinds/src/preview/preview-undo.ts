@@ -2,16 +2,16 @@
 import { controllerRevisions } from "@slipway/controller/kinds";
 import { mapBounded, readingOnce, shortName } from "@slipway/deploy/engine";
 import type { KubeClient, KubernetesObject } from "@slipway/objects";
-import { withdrawnAnnotation, withdrawnOf } from "../definition/definition-status.ts";
+import { withdrawnAnnotation, withdrawnRevisionsOf } from "../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../definition/kind-definition.ts";
-import { parseKey } from "../definition/names.ts";
+import { parseInstanceKey } from "../definition/names.ts";
 import { readMembers } from "../operations/read-linked.ts";
 import { readRevision } from "../operations/read-revisions.ts";
 import type { UndoScope } from "../operations/undo-and-resume.ts";
 import { withdrawnAfterUndo } from "../release/decide/return.ts";
 import { isDown, type Member } from "../release/decide/trees.ts";
-import { nameOf } from "../release/stored/links.ts";
-import { lastCompleted } from "../release/stored/revisions.ts";
+import { nameOfDefinition } from "../release/stored/links.ts";
+import { lastCompletedRevision } from "../release/stored/revisions.ts";
 import type { Renderer } from "../render/renderer.ts";
 import { convertSchema } from "../schema/convert.ts";
 import { describeSchemaChanges } from "../schema/describe-changes.ts";
@@ -45,7 +45,7 @@ export async function previewUndo(
 ): Promise<void> {
   const [client, { signal }] = [planningClient(access.client), access];
   const members = await readMembers(linked, client, signal);
-  const after = new Map(undone.map((each) => [nameOf(each), asUndone(each, members)]));
+  const after = new Map(undone.map((each) => [nameOfDefinition(each), asUndone(each, members)]));
   for (const definition of after.values())
     for (const text of await findSchemaChanges(definition, access)) listener.onLasting(definition.spec.kind, text);
 
@@ -57,10 +57,10 @@ export async function previewUndo(
     kinds: await client.kinds({ signal }),
   });
   const returns = ({ kind, instance }: Member): boolean =>
-    instance.isActive && withdrawnOf(after.get(kind.name) ?? kind.definition).includes(instance.revision);
+    instance.isActive && withdrawnRevisionsOf(after.get(kind.name) ?? kind.definition).includes(instance.revision);
   const read = async ({ kind: { definition }, instance }: Member): Promise<KubernetesObject | undefined> => {
     const { group, version, kind } = definition.spec;
-    return client.get({ group, version, kind, ...parseKey(instance.key) }, { signal });
+    return client.get({ group, version, kind, ...parseInstanceKey(instance.key) }, { signal });
   };
   const reader = readingOnce(client);
   await mapBounded([...new Set(members.filter(returns).map(({ tree }) => tree))], 8, async (tree) => {
@@ -89,7 +89,9 @@ function stalls({ failure, consequences = [] }: InstancePreview): boolean {
 }
 
 function asUndone(definition: KindDefinition, members: readonly Member[]): KindDefinition {
-  const instances = members.flatMap(({ kind, instance }) => (kind.name === nameOf(definition) ? instance : []));
+  const instances = members.flatMap(({ kind, instance }) =>
+    kind.name === nameOfDefinition(definition) ? instance : [],
+  );
   const annotations = {
     ...definition.metadata.annotations,
     [withdrawnAnnotation]: withdrawnAfterUndo(definition, instances).join(),
@@ -102,7 +104,7 @@ async function findSchemaChanges(
   definition: KindDefinition,
   { client, renderer, signal }: Access,
 ): Promise<readonly string[]> {
-  const name = lastCompleted(definition) ?? "";
+  const name = lastCompletedRevision(definition) ?? "";
   const stored = await client.get({ ...controllerRevisions, namespace: kindsNamespace, name }, { signal });
   const revision = stored && readRevision(stored);
   const earlier = revision && (await renderer.specSchema?.(revision.name, revision.code));

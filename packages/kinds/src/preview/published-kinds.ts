@@ -1,19 +1,19 @@
 /** Opens kinds for the previews of single instances, with a user's rights. It lists no instances, and writes nothing. */
 import { controllerRevisions, customResourceDefinitions } from "@slipway/controller/kinds";
 import { type ApiResource, type KubeClient, type KubernetesObject, type ObjectRef, textAt } from "@slipway/objects";
-import { statusOf } from "../definition/definition-status.ts";
-import { instanceCrd, servedBy } from "../definition/instance-crd.ts";
+import { definitionStatusOf } from "../definition/definition-status.ts";
+import { instanceCrd, instancesServedBy } from "../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../definition/kind-definition.ts";
 import type { Revision } from "../definition/revision.ts";
 import { resourceNameOf } from "../instances/cache/resources.ts";
 import type { KindState, RunningKind } from "../instances/cache/running-kind.ts";
 import { ifForbidden } from "../instances/cluster/faults.ts";
 import { findRevision, readRevision } from "../operations/read-revisions.ts";
-import { revisionFor } from "../release/decide/assignment.ts";
-import { assignmentOf } from "../release/stored/revisions.ts";
+import { assignedRevisionOf } from "../release/decide/assignment.ts";
+import { revisionAssignmentOf } from "../release/stored/revisions.ts";
 import type { Renderer } from "../render/renderer.ts";
-import type { FindNested, OpenedKind } from "./instances/preview.ts";
-import { runningSecrets } from "./instances/running-secrets.ts";
+import type { FindNestedKind, OpenedKind } from "./instances/preview.ts";
+import { runningSecretsAdder } from "./instances/running-secrets.ts";
 import { openKind } from "./open-kind.ts";
 import { upcomingRevisionOf } from "./upcoming-revision.ts";
 
@@ -36,7 +36,7 @@ export class PublishedKinds implements AsyncDisposable {
     this.#options = options;
   }
 
-  readonly find: FindNested = (ref: ObjectRef) => {
+  readonly find: FindNestedKind = (ref: ObjectRef) => {
     const name = resourceNameOf(ref, this.#options.kinds);
     const found = this.#found.get(name) ?? this.#read(name);
     this.#found.set(name, found);
@@ -68,13 +68,15 @@ export class PublishedKinds implements AsyncDisposable {
     );
     return {
       kind,
-      addRunningSecrets: runningSecrets(present, running, kind),
+      addRunningSecrets: runningSecretsAdder(present, running, kind),
       revisionFor: (instance) => {
-        const names = [textAt(instance, "status", "revision"), statusOf(present).revision ?? ""].filter(Boolean);
-        const assignment = assignmentOf(present, names);
+        const names = [textAt(instance, "status", "revision"), definitionStatusOf(present).revision ?? ""].filter(
+          Boolean,
+        );
+        const assignment = revisionAssignmentOf(present, names);
         const wanted = released
           ? upcomingRevisionOf(instance, state.definition, assignment, names)
-          : revisionFor(instance, assignment, names);
+          : assignedRevisionOf(instance, assignment, names);
         const found = revisions.get(wanted) ?? this.#readRevision(wanted);
         revisions.set(wanted, found);
         return found;
@@ -104,9 +106,9 @@ export function stateAfterPublishing(
 ): KindState {
   return {
     // The status tells a return to earlier code, which gets past immutable fields as an undo does.
-    definition: { ...definition, status: { ...statusOf(present), revision: revision.name } },
+    definition: { ...definition, status: { ...definitionStatusOf(present), revision: revision.name } },
     // A new version is not served yet.
-    crd: instanceCrd({ ...definition.spec, version: servedBy(crd).kind.version, formerVersions: [] }, crd),
+    crd: instanceCrd({ ...definition.spec, version: instancesServedBy(crd).kind.version, formerVersions: [] }, crd),
     kinds,
   };
 }

@@ -1,6 +1,12 @@
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { type ActionRecord, actionRecordAnnotation, actionRecordOf, formatActions, withRun } from "./action-record.ts";
+import {
+  type ActionRecord,
+  actionRecordAnnotation,
+  actionRecordOf,
+  formatActionRecord,
+  withActionRun,
+} from "./action-record.ts";
 
 const git = (text: string) => ({ "slipway/run-backup": text });
 const sent = (id: number) => ({ [`slipway/request-${id}`]: "backup" });
@@ -17,8 +23,8 @@ const statesOf = (instance: KubernetesObject) =>
 function after(...history: JsonObject[]): string | undefined {
   return history.reduce<string | undefined>((stored, annotations) => {
     const record = actionRecordOf(running(annotations, stored)) as ActionRecord;
-    return formatActions(
-      record.runs.reduce((each, run) => withRun(each, { ...run, state: "Succeeded" }), record),
+    return formatActionRecord(
+      record.runs.reduce((each, run) => withActionRun(each, { ...run, state: "Succeeded" }), record),
       created({}),
     );
   }, undefined);
@@ -36,7 +42,7 @@ const annotatedAt = (time: string, orderedAt = creation, others: JsonObject = {}
     },
   ].map((each) => ({ ...each, operation: "Update", apiVersion: "a.example/v1" })),
 });
-const open = formatActions(actionRecordOf(running(git("a"))) as ActionRecord, created({}));
+const open = formatActionRecord(actionRecordOf(running(git("a"))) as ActionRecord, created({}));
 const recording = (stored: string | undefined) => ({ ...git("a"), [actionRecordAnnotation]: stored });
 
 test.for<[string, KubernetesObject, string[] | undefined]>([

@@ -32,7 +32,7 @@ import { storedHooksOf } from "./stored-hooks.ts";
 
 export const actionRecordAnnotation = "slipway/action-record";
 
-export interface RecordedRun extends ActionRun {
+export interface RecordedActionRun extends ActionRun {
   /** A hash of the run's request. */
   readonly id: string;
   /** The keys of a running action's objects that have yet to succeed, in their order. */
@@ -46,7 +46,7 @@ export interface RecordedRun extends ActionRun {
 export interface ActionRecord {
   /** A number that grows with each change of the record. It is 0 if there has been no request. */
   readonly serial: number;
-  readonly runs: readonly RecordedRun[];
+  readonly runs: readonly RecordedActionRun[];
   /**
    * The ids of past requests from manifests, and in `sent` from commands. They are apart, so that no number of commands
    * displaces what Git may bring back.
@@ -60,7 +60,7 @@ const limits = { open: 10, ended: 10, actions: 20, written: 200, sent: 50 } as c
 
 const inherited = "the instance was created or restored with this request, so it may have run before";
 
-export function idOfRequest({ annotation, action, request }: ActionRequest): string {
+export function idOfActionRequest({ annotation, action, request }: ActionRequest): string {
   return hashOf(annotation, action, request).slice(0, 10);
 }
 
@@ -77,7 +77,7 @@ export function actionRecordOf(instance: KubernetesObject): ActionRecord | undef
     .sort((a, b) => b.serial - a.serial);
   if (own !== undefined) return withRequests(own, instance, false);
   const former = recordIn(found[0] ?? {});
-  const runs = former.runs.filter((run) => !hasEnded(run) && !isOfRelease(run)).map(skipped);
+  const runs = former.runs.filter((run) => !hasEnded(run) && !isRequestedByRelease(run)).map(skipped);
   return withRequests(
     { ...former, runs },
     instance,
@@ -86,24 +86,24 @@ export function actionRecordOf(instance: KubernetesObject): ActionRecord | undef
 }
 
 /** The action that others have to wait for. Nobody waits for a verification. */
-export function runningActionOf(instance: KubernetesObject): RecordedRun | undefined {
+export function runningActionOf(instance: KubernetesObject): RecordedActionRun | undefined {
   if (instance.metadata.annotations?.[actionRecordAnnotation] === undefined && !hasReportedRuns(instance))
     return undefined;
   return actionRecordOf(instance)?.runs.find(({ state, action }) => state === "Running" && !isVerification(action));
 }
 
 /** The prefix of the `request` of a run that a release has asked for. */
-export const releasePrefix = "release: ";
+export const releaseRequestPrefix = "release: ";
 
-export function isOfRelease({ action, request }: ActionRun): boolean {
-  return isVerification(action) && request.startsWith(releasePrefix);
+export function isRequestedByRelease({ action, request }: ActionRun): boolean {
+  return isVerification(action) && request.startsWith(releaseRequestPrefix);
 }
 
 function hasReportedRuns(instance: KubernetesObject): boolean {
   return memberAt(instance, "status", "reconciled", "actions", "runs") !== undefined;
 }
 
-function skipped({ id, action, request }: RecordedRun): RecordedRun {
+function skipped({ id, action, request }: RecordedActionRun): RecordedActionRun {
   return { id, action, request, state: "Skipped", message: inherited };
 }
 
@@ -115,8 +115,8 @@ function withRequests(record: ActionRecord, instance: KubernetesObject, isNew: b
   let room = limits.open - runs.filter((run) => !hasEnded(run)).length;
   const brief = (text: string): string => shorten(text, 100).toWellFormed();
   for (const each of requests) {
-    const run: RecordedRun = {
-      id: idOfRequest(each),
+    const run: RecordedActionRun = {
+      id: idOfActionRequest(each),
       action: brief(each.action),
       request: brief(each.request),
       state: "Waiting",
@@ -130,7 +130,7 @@ function withRequests(record: ActionRecord, instance: KubernetesObject, isNew: b
   const renewed = (form: "written" | "sent"): readonly string[] => {
     const present = requests
       .filter(({ isSent }) => isSent === (form === "sent"))
-      .map(idOfRequest)
+      .map(idOfActionRequest)
       .filter((id) => known.has(id))
       .sort(byCodeUnit);
     return [...record[form].filter((id) => !present.includes(id)).slice(-limits[form]), ...present];
@@ -172,34 +172,34 @@ function countFields(fields: JsonValue | undefined): number {
   return entries.reduce((sum, [, inner]) => sum + Math.max(1, countFields(inner)), 0);
 }
 
-export function withRun(record: ActionRecord, run: RecordedRun): ActionRecord {
+export function withActionRun(record: ActionRecord, run: RecordedActionRun): ActionRecord {
   const isNew = record.runs.every(({ id }) => id !== run.id);
   const runs = isNew ? [...record.runs, run] : record.runs.map((each) => (each.id === run.id ? run : each));
   // The many runs of releases must not displace those that a tenant has asked for.
-  const isReplaced = (each: RecordedRun): boolean =>
-    each !== run && each.action === run.action && isOfRelease(each) && hasEnded(run);
+  const isReplaced = (each: RecordedActionRun): boolean =>
+    each !== run && each.action === run.action && isRequestedByRelease(each) && hasEnded(run);
   return { ...record, serial: record.serial + 1, runs: recent(runs.filter((each) => !isReplaced(each))) };
 }
 
-export function withoutRun(record: ActionRecord, run: RecordedRun): ActionRecord {
+export function withoutActionRun(record: ActionRecord, run: RecordedActionRun): ActionRecord {
   return { ...record, serial: record.serial + 1, runs: record.runs.filter(({ id }) => id !== run.id) };
 }
 
 /** Keeps the open runs, the latest results, and the last result of each action. */
-function recent(runs: readonly RecordedRun[]): readonly RecordedRun[] {
+function recent(runs: readonly RecordedActionRun[]): readonly RecordedActionRun[] {
   const ended = runs.filter(hasEnded);
   const last = new Map(ended.map((run) => [run.action, run]));
   const kept = new Set([...ended.slice(-limits.ended), ...[...last.values()].slice(-limits.actions)]);
   return runs.filter((run) => !hasEnded(run) || kept.has(run));
 }
 
-export function formatActions(record: ActionRecord, { metadata: { uid } }: KubernetesObject): string {
+export function formatActionRecord(record: ActionRecord, { metadata: { uid } }: KubernetesObject): string {
   const content = record.serial > 0 && recordIn({ ...record, runs: record.runs.map((run) => ({ ...run })) });
   return JSON.stringify({ format: actionsFormat, uid, ...content });
 }
 
 /** The copy of the record that the status has. Only what is in there survives `kubectl replace`. */
-export function reportedRecordOf(instance: KubernetesObject): ActionRecord {
+export function reportedActionRecordOf(instance: KubernetesObject): ActionRecord {
   const stored = memberAt(instance, "status", "reconciled", "actions");
   return recordIn(isJsonObject(stored) && stored.uid === instance.metadata.uid ? stored : {});
 }
@@ -216,7 +216,7 @@ function recordIn(stored: JsonObject): ActionRecord {
   };
 }
 
-function runIn(stored: JsonObject): RecordedRun {
+function runIn(stored: JsonObject): RecordedActionRun {
   const run = { ...actionRunIn(stored), id: textAt(stored, "id") };
   if (hasEnded(run)) return run;
   return {

@@ -16,8 +16,8 @@ import {
   uniteFields,
   withoutField,
 } from "@slipway/objects/facts";
-import { pathOfMark, sortKeepMarks, withMarks } from "./keep-marks.ts";
-import { appliedEntryOf } from "./owners.ts";
+import { pathOfKeepMark, sortKeepMarks, withKeepMarks } from "./keep-marks.ts";
+import { managedFieldsEntryOf } from "./owners.ts";
 
 /** On an object: the parent that may take it over, such as `WebApp.acme.example/shop`. */
 export const adoptionAnnotation = "slipway/adopt-into";
@@ -35,7 +35,7 @@ export function isAdoptable(live: KubernetesObject, parent: Parent): boolean {
 }
 
 /** Whether the parent may take the object over. The case does not count, because kubectl prints kinds in lower case. */
-export function isMarkedFor(live: KubernetesObject, parent: Parent): boolean {
+export function isMarkedForAdoption(live: KubernetesObject, parent: Parent): boolean {
   const mark = live.metadata.annotations?.[adoptionAnnotation];
   return mark?.toLowerCase() === adoptionMarkOf(parent.object, live).toLowerCase() && isAdoptable(live, parent);
 }
@@ -44,7 +44,10 @@ export function isMarkedFor(live: KubernetesObject, parent: Parent): boolean {
 const creators = ["kubectl-create", "kubectl-expose", "kubectl-replace", "kubectl-run"];
 
 /** The entries of `managedFields` that an adoption gives to the parent. They include those of `kubectl apply`. */
-export function formerEntriesOf(live: KubernetesObject, { fieldManager }: Parent): readonly ManagedFieldsEntry[] {
+export function adoptedManagedFieldsOf(
+  live: KubernetesObject,
+  { fieldManager }: Parent,
+): readonly ManagedFieldsEntry[] {
   const owners = managedFieldsOf(live)
     .map(({ manager }) => manager)
     .filter((manager) => manager !== fieldManager && isOwnersManager(manager));
@@ -61,7 +64,7 @@ function consentingEntriesOf(live: KubernetesObject): readonly ManagedFieldsEntr
 /** A rendered child with the keep marks that {@link asAdopted} leaves on the live object, for a dry run of the adoption. */
 export function withKeepMarkOf(live: KubernetesObject, body: KubernetesObject): KubernetesObject {
   const { staying } = sortKeepMarks(live, consentingEntriesOf(live));
-  return withMarks(
+  return withKeepMarks(
     body,
     staying.filter(({ field, name }) => body.metadata[field]?.[name] === undefined),
   );
@@ -73,12 +76,12 @@ export function withKeepMarkOf(live: KubernetesObject, body: KubernetesObject): 
  */
 export function asAdopted(live: KubernetesObject, parent: Parent): KubernetesObject {
   const { fieldManager: manager, labels } = parent;
-  const former = formerEntriesOf(live, parent);
+  const former = adoptedManagedFieldsOf(live, parent);
   const taken = [appliedBy(live, manager) ?? [], former].flat();
   const { staying, going } = sortKeepMarks(live, consentingEntriesOf(live));
-  const kept = staying.map(pathOfMark).filter((path) => treeAt(fieldsOf(former), path) !== undefined);
-  const { metadata } = withMarks(live, staying, going);
-  const own = appliedEntryOf(parent, live, taken[0], kept.reduce(withoutField, fieldsOf(taken)));
+  const kept = staying.map(pathOfKeepMark).filter((path) => treeAt(fieldsOf(former), path) !== undefined);
+  const { metadata } = withKeepMarks(live, staying, going);
+  const own = managedFieldsEntryOf(parent, live, taken[0], kept.reduce(withoutField, fieldsOf(taken)));
   const earlier = appliedBy(live, keepManager);
   const others = managedFieldsOf(live).filter((entry) => !taken.includes(entry) && entry !== earlier);
   const needsKeeper = kept.length > 0 || earlier !== undefined;

@@ -17,7 +17,7 @@ function pick(child: JsonObject, fields: readonly string[]): JsonObject {
 }
 
 /** The fields that stay in the record of a child that a pass does not write. */
-export function lastingPartOf(child: JsonObject): JsonObject {
+export function lastingChildFieldsOf(child: JsonObject): JsonObject {
   return pick(child, [...lastingFields, "upgrade", "failing", "movedAt", "isNewRoute"]);
 }
 

@@ -1,7 +1,7 @@
 import { type ChildRecord, type RecordEntry, refOfChild } from "@slipway/deploy/engine";
 import { formatApiVersion, formatObjectKey, type KubernetesObject, type ObjectKey, objectsAt } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
-import { lastingPartOf } from "./child-fields.ts";
+import { lastingChildFieldsOf } from "./child-fields.ts";
 
 /** Why a child must not be deleted. */
 export interface FoundData {
@@ -19,7 +19,7 @@ export function indexChildren(children: readonly ChildRecord[]): ChildRecords {
 }
 
 export function toRecordEntry(child: ChildRecord): RecordEntry {
-  return { uid: "", ...lastingPartOf(child), ref: refOfChild(child) };
+  return { uid: "", ...lastingChildFieldsOf(child), ref: refOfChild(child) };
 }
 
 export function toChildRecord({ ref, dependsOn: _, ...entry }: RecordEntry, more: Partial<ChildRecord>): ChildRecord {
@@ -34,12 +34,12 @@ export function recordedChildren(instance: KubernetesObject): readonly ChildReco
 }
 
 /** What an instance's status says about an object. */
-export function findRecord(instance: KubernetesObject, object: KubernetesObject): ChildRecord | undefined {
+export function findChildRecord(instance: KubernetesObject, object: KubernetesObject): ChildRecord | undefined {
   const namesakes = recordedChildren(instance).filter(({ name }) => name === object.metadata.name);
   return namesakes.find((child) => formatObjectKey(refOfChild(child)) === keyOf(object));
 }
 
 export function isWantedBy(instance: KubernetesObject, object: KubernetesObject): boolean {
-  const record = findRecord(instance, object);
+  const record = findChildRecord(instance, object);
   return record !== undefined && record.prune === undefined;
 }

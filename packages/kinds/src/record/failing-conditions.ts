@@ -7,7 +7,7 @@ export function failingConditionsOf(instance: KubernetesObject): readonly Stored
   return storedFindingsOf(instance).filter(({ reason }) => reason === "ConditionFailing");
 }
 
-export interface Regression {
+export interface ConditionRegression {
   readonly message: string;
   /** When the condition began to fail, in milliseconds since 1970. */
   readonly sinceMs: number;
@@ -16,7 +16,7 @@ export interface Regression {
 }
 
 /** A condition that fails, and did not before the revision that is being rolled out. The instance may be ready all the same. */
-export function regressionOf(instance: KubernetesObject): Regression | undefined {
+export function conditionRegressionOf(instance: KubernetesObject): ConditionRegression | undefined {
   const found = failingConditionsOf(instance).find(({ facts }) => facts.regressedAt);
   return (
     found && {

@@ -29,7 +29,7 @@ export interface Grantee extends InstanceName {
   readonly seenIn?: string | undefined;
 }
 
-export interface Grant {
+export interface UniqueValueGrant {
   readonly value: string;
   /**
    * The instances that may use the value. The first has asked first, and the others are its relatives or duplicates. A
@@ -71,7 +71,7 @@ export function formatGrant(value: string, grantees: readonly Grantee[]): Kubern
   return { apiVersion: "apps/v1", kind: "ControllerRevision", metadata, revision: 0, data: { value } };
 }
 
-export function parseGrant(object: KubernetesObject): Grant {
+export function parseGrant(object: KubernetesObject): UniqueValueGrant {
   const stored = jsonAnnotationOf(object, granteesAnnotation);
   const grantees = objectsAt(stored?.format === format ? stored : undefined, "holders").map(
     (each): Grantee => ({
@@ -90,7 +90,7 @@ function textsOf<Name extends string>(object: JsonObject, ...names: readonly Nam
 }
 
 /** On an instance: the grants that others had before it. It only ever makes the instance wait, so forging it gains nothing. */
-export const awaitedAnnotation = "slipway/awaited-holds";
+export const awaitedGrantsAnnotation = "slipway/awaited-holds";
 
 export function formatAwaitedGrants(
   { metadata: { uid } }: KubernetesObject,
@@ -102,8 +102,8 @@ export function formatAwaitedGrants(
 }
 
 /** When the instance has found the value granted to another, if it has. */
-export function whenAwaited(instance: KubernetesObject, value: string): "here" | "before a restore" | undefined {
-  const stored = jsonAnnotationOf(instance, awaitedAnnotation);
+export function grantAwaitedSince(instance: KubernetesObject, value: string): "here" | "before a restore" | undefined {
+  const stored = jsonAnnotationOf(instance, awaitedGrantsAnnotation);
   if (stored?.format !== format || !textsAt(stored, "holds").includes(grantNameOf(value))) return undefined;
   return stored.uid === instance.metadata.uid ? "here" : "before a restore";
 }

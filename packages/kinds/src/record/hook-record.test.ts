@@ -1,6 +1,6 @@
 import type { HookEvent } from "@slipway/objects/facts";
 import { expect, test } from "vitest";
-import { type HookFacts, type HookRecord, hookRecordFor, phaseOwing } from "./hook-record.ts";
+import { type HookFacts, type HookRecord, hookPhaseOwing, hookRecordFor } from "./hook-record.ts";
 
 const facts = {
   input: "b",
@@ -33,7 +33,7 @@ test.for<[string, Stored | undefined, Partial<HookFacts>, readonly string[], num
 ])("what is owed after %s", ([, stored, changed, owed, run]) => {
   const record = stored && {
     run: 0,
-    phase: phaseOwing(stored.owed ?? [], stored.taken),
+    phase: hookPhaseOwing(stored.owed ?? [], stored.taken),
     done: [],
     input: "a",
     ...stored,
@@ -47,7 +47,7 @@ test.each([
   ["excuses nothing of an unfinished upgrade", ["post-upgrade"], {}, { run: 1, exempt: undefined }],
   ["with anything else is an upgrade", [], { isScaleOnly: false }, { run: 2, exempt: undefined }],
 ] as const)("scaling %s", (_, owed, more, expected) => {
-  const stored = { run: 1, phase: phaseOwing(owed), done: [], input: "one", settings: "old", forms: ["a", "b"] };
+  const stored = { run: 1, phase: hookPhaseOwing(owed), done: [], input: "one", settings: "old", forms: ["a", "b"] };
   const edit = {
     input: "two",
     isEdited: true,

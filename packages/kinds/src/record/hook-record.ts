@@ -54,9 +54,9 @@ export interface HookRecord {
   readonly deletion?: "children" | "foreground" | "done" | undefined;
 }
 
-export const emptyHookRecord: HookRecord = { phase: phaseOwing([]), run: 0, done: [] };
+export const emptyHookRecord: HookRecord = { phase: hookPhaseOwing([]), run: 0, done: [] };
 
-export function phaseOwing(events: readonly HookEvent[], taken?: readonly string[]): HookPhase {
+export function hookPhaseOwing(events: readonly HookEvent[], taken?: readonly string[]): HookPhase {
   const post = events.filter((event) => event === "post-install" || event === "post-upgrade");
   const others = events.filter((event) => event !== "pre-install");
   if (events.includes("pre-install")) return { is: "installing", owed: ["pre-install", ...others], taken };
@@ -84,7 +84,7 @@ export interface HookFacts extends Pick<HookRecord, "settings" | "forms"> {
 /** The record with which a pass begins. `stored` is `undefined` for a new parent. */
 export function hookRecordFor(stored: HookRecord | undefined, facts: HookFacts): HookRecord {
   const { input, foreignUids, childUids } = facts;
-  const record = stored ?? { ...emptyHookRecord, phase: phaseOwing(["pre-install", "post-install"]) };
+  const record = stored ?? { ...emptyHookRecord, phase: hookPhaseOwing(["pre-install", "post-install"]) };
   const revision = input === undefined ? record.revision : facts.revision;
   const isInstalling = record.phase.is === "installing";
   if (stored ? foreignUidsIn(stored).some((uid) => childUids.includes(uid)) : facts.hasInherited) {
@@ -92,7 +92,7 @@ export function hookRecordFor(stored: HookRecord | undefined, facts: HookFacts):
     return facts.changesChildren && input !== undefined ? upgraded(adopted) : adopted;
   }
   const { settings, forms } = input === undefined ? record : facts;
-  const phase = phaseOwing(record.phase.owed, foreignUids);
+  const phase = hookPhaseOwing(record.phase.owed, foreignUids);
   const next = { ...record, phase, settings, forms, revision, input: input ?? record.input };
   // Restored data needs the migrations of the code that has come since its backup.
   if (record.input === undefined)
@@ -119,6 +119,6 @@ function scaled(before: HookRecord, next: HookRecord): HookRecord {
 
 function upgraded(record: HookRecord): HookRecord {
   const install = record.phase.owed.filter((event) => event === "post-install");
-  const phase = phaseOwing(["pre-upgrade", ...install, "post-upgrade"]);
+  const phase = hookPhaseOwing(["pre-upgrade", ...install, "post-upgrade"]);
   return { ...record, phase, run: record.run + 1, exempt: undefined };
 }

@@ -14,15 +14,15 @@ export interface HookRun {
 }
 
 /** On the object of a hook: the run for which it was created, and the parent's uid. */
-export const runAnnotation = "slipway/hook-run";
+export const hookRunAnnotation = "slipway/hook-run";
 
-export function formatRun({ event, id, attempt }: HookRun, { object }: Parent): string {
+export function formatHookRun({ event, id, attempt }: HookRun, { object }: Parent): string {
   return [event, id, attempt, object.metadata.uid].join(" ");
 }
 
 /** The run that has created an object. It is `undefined` for a child, and for a hook of an earlier parent of the same name. */
 export function hookRunOf({ metadata }: KubernetesObject, parent: KubernetesObject): HookRun | undefined {
-  const [event, id = "", attempt = "", uid] = metadata.annotations?.[runAnnotation]?.split(" ") ?? [];
+  const [event, id = "", attempt = "", uid] = metadata.annotations?.[hookRunAnnotation]?.split(" ") ?? [];
   return (isHookEvent(event) || event === "action") && uid === parent.metadata.uid ? { event, id, attempt } : undefined;
 }
 
@@ -30,12 +30,12 @@ export function hookRunOf({ metadata }: KubernetesObject, parent: KubernetesObje
 export const renamedAttempt = "renamed";
 
 export function isOfRenamedRun({ metadata }: KubernetesObject): boolean {
-  return metadata.annotations?.[runAnnotation]?.includes(` ${renamedAttempt} `) === true;
+  return metadata.annotations?.[hookRunAnnotation]?.includes(` ${renamedAttempt} `) === true;
 }
 
 /** The `attempt` of a verification's object. It may be of the next revision, so the runner of actions removes it, and pruning does not. */
 export const verifyingAttempt = "verification";
 
 export function isOfVerification({ metadata }: KubernetesObject): boolean {
-  return metadata.annotations?.[runAnnotation]?.includes(` ${verifyingAttempt} `) === true;
+  return metadata.annotations?.[hookRunAnnotation]?.includes(` ${verifyingAttempt} `) === true;
 }

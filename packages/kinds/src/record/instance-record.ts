@@ -5,7 +5,7 @@
 import { isJsonObject, type JsonObject, type KubernetesObject, objectsAt, textAt } from "@slipway/objects";
 import { jsonAnnotationOf } from "../definition/rollout-record.ts";
 
-export const recordAnnotation = "slipway/record";
+export const instanceRecordAnnotation = "slipway/record";
 
 const instanceRecordFormat = 1;
 
@@ -47,13 +47,13 @@ const maxDepth = 8;
 
 /** The record that an instance has brought from a backup: it was written for another object of the same name. */
 export function restoredRecordOf(instance: KubernetesObject): InstanceRecord | undefined {
-  const stored = jsonAnnotationOf(instance, recordAnnotation);
+  const stored = jsonAnnotationOf(instance, instanceRecordAnnotation);
   const { uid, name } = instance.metadata;
   return stored?.uid === uid || stored?.name !== name ? undefined : recordIn(stored);
 }
 
 export function instanceRecordOf(instance: KubernetesObject): InstanceRecord | undefined {
-  return recordIn(jsonAnnotationOf(instance, recordAnnotation));
+  return recordIn(jsonAnnotationOf(instance, instanceRecordAnnotation));
 }
 
 function recordIn(stored: JsonObject | undefined): InstanceRecord | undefined {

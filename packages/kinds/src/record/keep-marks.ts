@@ -14,7 +14,7 @@ interface KeepMark {
   readonly value: string;
 }
 
-export function pathOfMark({ field, name }: KeepMark): TreePath {
+export function pathOfKeepMark({ field, name }: KeepMark): TreePath {
   return ["f:metadata", `f:${field}`, `f:${name}`];
 }
 
@@ -37,7 +37,10 @@ export function sortKeepMarks(
   if (holdsData(refOf(live))) return { staying: [...marks, ...missingGuardOf(live)], going: [] };
   if (consenting.length === 0)
     return { staying: marks.filter(({ name }) => name === "helm.sh/resource-policy"), going: [] };
-  return { staying: [], going: marks.filter((mark) => treeAt(fieldsOf(consenting), pathOfMark(mark)) !== undefined) };
+  return {
+    staying: [],
+    going: marks.filter((mark) => treeAt(fieldsOf(consenting), pathOfKeepMark(mark)) !== undefined),
+  };
 }
 
 /** The mark that an object needs if Argo CD tracks it, and nobody has turned off its pruning. */
@@ -47,7 +50,7 @@ function missingGuardOf(live: KubernetesObject): readonly KeepMark[] {
   return [{ field: "annotations", name: syncOptions, value: [options, "Prune=false"].filter(Boolean).join() }];
 }
 
-export function withMarks(
+export function withKeepMarks(
   object: KubernetesObject,
   added: readonly KeepMark[],
   removed: readonly KeepMark[] = [],

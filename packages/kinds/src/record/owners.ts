@@ -18,7 +18,7 @@ export function labelPathsOf({ labels }: Parent): readonly string[][] {
 }
 
 /** The entry of `managedFields` with which the parent manages `fields` and its labels, in place of a former entry. */
-export function appliedEntryOf(
+export function managedFieldsEntryOf(
   parent: Parent,
   { apiVersion }: KubernetesObject,
   former: ManagedFieldsEntry | undefined,

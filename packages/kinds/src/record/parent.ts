@@ -4,7 +4,7 @@ import { hashOf } from "../definition/hash.ts";
 import { instanceLabel, kindLabel } from "../definition/names.ts";
 
 /** An instance as the parent of its children. The labels and the field manager depend only on names, so they survive a restore and fit an instance that is ordered again. */
-export function parentOf(instance: KubernetesObject, definitionName: string): Parent {
+export function instanceAsParent(instance: KubernetesObject, definitionName: string): Parent {
   const id = instanceIdOf(instance.metadata, definitionName);
   return withInstanceId({ object: instance, labels: { [kindLabel]: hashOf(definitionName) } }, id);
 }

@@ -6,7 +6,7 @@
 import { type JsonObject, type KubernetesObject, numberAt, SlipwayError, textAt, textsAt } from "@slipway/objects";
 import { isHookEvent } from "@slipway/objects/facts";
 import { jsonAnnotationOf, jsonObjectIn } from "../definition/rollout-record.ts";
-import { emptyHookRecord, type HookRecord, phaseOwing } from "./hook-record.ts";
+import { emptyHookRecord, type HookRecord, hookPhaseOwing } from "./hook-record.ts";
 import { restoredRecordOf } from "./instance-record.ts";
 
 export const hookRecordAnnotation = "slipway/hook-record";
@@ -55,14 +55,17 @@ export function hooksForBackup(instance: KubernetesObject): string | undefined {
     : undefined;
 }
 
-export function formatHooks({ serial, record }: StoredHooks, { metadata: { uid, name } }: KubernetesObject): string {
+export function formatStoredHooks(
+  { serial, record }: StoredHooks,
+  { metadata: { uid, name } }: KubernetesObject,
+): string {
   const fields = { ...record, ...record?.phase, ...record?.inherited, inherits: record?.inherited !== undefined };
   return JSON.stringify({ format, uid, name, serial, ...fieldsIn(fields) });
 }
 
 function recordIn(stored: JsonObject): HookRecord {
   const { owed, taken, inherits, isSettling = false, skippedInRun, ...rest } = fieldsIn(stored);
-  return { ...rest, phase: phaseOwing(owed, taken), inherited: inherits && { isSettling, skippedInRun } };
+  return { ...rest, phase: hookPhaseOwing(owed, taken), inherited: inherits && { isSettling, skippedInRun } };
 }
 
 function parse(text: string | undefined): readonly JsonObject[] {

@@ -6,7 +6,7 @@ import { type KubernetesObject, objectsAt } from "@slipway/objects";
 import { hashOf } from "../definition/hash.ts";
 
 /** The state of the tree that a run is about. */
-export type Subject = {
+export type VerifiedTreeState = {
   /** The revisions that the tree runs, sorted and separated by commas. */
   readonly revisions: string;
   /** The uid and the generation of the tree's root. */
@@ -19,14 +19,14 @@ export type Subject = {
 
 export interface VerificationRequest {
   readonly when: "before" | "after";
-  readonly subject: Subject;
+  readonly subject: VerifiedTreeState;
   /** The verifications to run. Those that the instance's revision lacks run in the form of the latest one. */
   readonly names: readonly string[];
   /** The time before which a result is too old, in milliseconds since 1970. */
   readonly sinceMs: number;
 }
 
-export type Result = Subject & {
+export type VerificationResult = VerifiedTreeState & {
   /** Why the verification has failed. It is absent if it has passed. */
   readonly failure?: string | undefined;
   readonly endMs: number;
@@ -37,8 +37,8 @@ export type Verification = {
   readonly name: string;
   /** A hash of the verification's objects. It is absent if the instance's revision does not have them. */
   readonly form?: string | undefined;
-  readonly before?: Result | undefined;
-  readonly after?: Result | undefined;
+  readonly before?: VerificationResult | undefined;
+  readonly after?: VerificationResult | undefined;
   /** Why the last run has had no result, when it is repeated, and whether the cause has passed already. */
   readonly postponed?: { readonly why: string; readonly untilMs: number; readonly isBrief?: boolean } | undefined;
 };
@@ -48,26 +48,29 @@ export function verificationsOf(instance: KubernetesObject): readonly Verificati
 }
 
 /** The stored result that answers a request, if there is one. */
-export function answerTo(
+export function verificationResultFor(
   { when, subject, sinceMs }: Omit<VerificationRequest, "names">,
   verification: Verification | undefined,
-): Result | undefined {
+): VerificationResult | undefined {
   const result = verification?.[when];
   if (result?.revisions !== subject.revisions || result.endMs < sinceMs) return undefined;
-  if (when === "before") return idOfSubject(result) === idOfSubject(subject) ? result : undefined;
+  if (when === "before") return idOfTreeState(result) === idOfTreeState(subject) ? result : undefined;
   // An edit takes back neither a pass nor a failure of the revision, but it may fix an earlier edit.
   return result.failure !== undefined && result.isEdited && result.spec !== subject.spec ? undefined : result;
 }
 
-export function idOfSubject({ revisions, spec, target = [] }: Subject): string {
+export function idOfTreeState({ revisions, spec, target = [] }: VerifiedTreeState): string {
   return hashOf(revisions, spec, ...target).slice(0, 10);
 }
 
 /** The names that a request has yet to run. */
-export function unanswered(request: VerificationRequest, all: readonly Verification[] = []): readonly string[] {
+export function unansweredVerifications(
+  request: VerificationRequest,
+  all: readonly Verification[] = [],
+): readonly string[] {
   return request.names.filter((name) => {
     const verification = all.find((each) => each.name === name);
-    return verification?.postponed !== undefined || answerTo(request, verification) === undefined;
+    return verification?.postponed !== undefined || verificationResultFor(request, verification) === undefined;
   });
 }
 
@@ -75,10 +78,10 @@ export function unanswered(request: VerificationRequest, all: readonly Verificat
  * Adds a result to a verification. Another release may still count on the result after the last move, so a run before
  * the next voids only an outdated one.
  */
-export function withResult(
+export function withVerificationResult(
   verification: Verification,
   when: VerificationRequest["when"],
-  result: Result,
+  result: VerificationResult,
 ): Verification {
   const { name, form, before, after } = verification;
   if (when === "after") return { name, form, before, after: result };

@@ -1,17 +1,17 @@
 /** What the definitions of some linked kinds store after a step, and in which order. */
 
-import { type RolloutStatus, statusOf } from "../definition/definition-status.ts";
+import { definitionStatusOf, type RolloutStatus } from "../definition/definition-status.ts";
 import type { ReconcileOutcome } from "../definition/outcome.ts";
-import { nextState } from "./decide/next-state.ts";
-import type { Scheduled } from "./decide/schedule.ts";
+import { nextReleaseState } from "./decide/next-state.ts";
+import type { ScheduledRelease } from "./decide/schedule.ts";
 import type { Kind } from "./stored/kind.ts";
-import { formatState } from "./stored/release-state.ts";
-import { reportOf } from "./view/report.ts";
+import { formatReleaseState } from "./stored/release-state.ts";
+import { releaseReportOf } from "./view/report.ts";
 import { describeStop } from "./view/stops.ts";
 
-export interface KindWrite {
+export interface KindStatusWrite {
   readonly kind: Kind;
-  readonly scheduled: Scheduled;
+  readonly scheduled: ScheduledRelease;
   readonly status: RolloutStatus;
   readonly outcome: ReconcileOutcome;
   /** Whether the latest revision is, or now becomes, the stable one. */
@@ -24,14 +24,14 @@ export interface KindWrite {
 const lookMs = { settling: 2_000, gate: 60_000 } as const;
 
 /** The statuses to write, in their order. A refused definition gets none. Any prefix of the result is safe for a new leader. */
-export function statusesOf(all: readonly Scheduled[]): readonly KindWrite[] {
+export function statusWritesOf(all: readonly ScheduledRelease[]): readonly KindStatusWrite[] {
   const writes = all.flatMap((scheduled) =>
     scheduled.release.kinds
       .filter(({ refusal }) => refusal !== "other")
-      .map((kind): KindWrite => {
+      .map((kind): KindStatusWrite => {
         const { release, step } = scheduled;
-        const state = nextState(kind, scheduled, (stop) => describeStop(stop, release));
-        const { outcome, ...report } = reportOf(kind, state, scheduled, all);
+        const state = nextReleaseState(kind, scheduled, (stop) => describeStop(stop, release));
+        const { outcome, ...report } = releaseReportOf(kind, state, scheduled, all);
         const { gate } = report;
         const untilMs = (step.do === "wait" && step.untilMs) || Date.parse(gate?.until ?? "") || Infinity;
         const mostMs = gate === undefined ? Infinity : gate.reason === "Settling" ? lookMs.settling : lookMs.gate;
@@ -40,7 +40,7 @@ export function statusesOf(all: readonly Scheduled[]): readonly KindWrite[] {
         return {
           kind,
           scheduled,
-          status: { ...formatState(state), ...report },
+          status: { ...formatReleaseState(state), ...report },
           outcome,
           isStable,
           delayMs: delayMs < Infinity ? delayMs : undefined,
@@ -54,8 +54,8 @@ export function statusesOf(all: readonly Scheduled[]): readonly KindWrite[] {
  * A stop and the loss of approvals come first, because the other writes rest on them. A new or withdrawn revision comes last, so that
  * a command which has seen it reported also sees what it means for the other kinds.
  */
-function placeOf({ kind, status, scheduled: { step } }: KindWrite): number {
-  const stored = statusOf(kind.definition).rollout;
+function placeOf({ kind, status, scheduled: { step } }: KindStatusWrite): number {
+  const stored = definitionStatusOf(kind.definition).rollout;
   const losesApprovals = (status.approved?.length ?? 0) < (stored?.approved?.length ?? 0);
   if (kind.isWithdrawn) return 5;
   if (stored?.revision !== kind.latest) return 4;

@@ -37,7 +37,7 @@ export interface ChartOutput {
 }
 
 /** Values that a kind passes, that the chart's earlier version has declared, and without which the output is the same. */
-export interface IgnoredValues {
+export interface IgnoredChartValues {
   /** The chart's name and version. */
   readonly chart: string;
   /** The paths of the ignored values, such as `auth.password`. */

@@ -1,6 +1,6 @@
 import type { Compiled } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { type ChildBounds, findForbidden } from "./forbidden-child.ts";
+import { type ChildBounds, whyChildForbidden } from "./forbidden-child.ts";
 
 const name = "clusterroles.rbac.authorization.k8s.io";
 const role = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", metadata: { name: "a" } };
@@ -13,7 +13,7 @@ test.for<[ChildBounds, string[]]>([
   [{ namespace: "n", creates: [name], clusterCreates: [name] }, []],
   [{ namespace: "", creates: [] }, [`Add "${name}" to creates.`]],
 ])("a cluster-scoped child gets only the entry of creates that allows it: %j", ([bounds, advice]) => {
-  expect([...findForbidden(child, { name, scope: "Cluster" }, bounds)]).toEqual(
+  expect([...whyChildForbidden(child, { name, scope: "Cluster" }, bounds)]).toEqual(
     advice.map((each) => expect.stringContaining(each)),
   );
 });

@@ -25,7 +25,7 @@ export interface ChildBounds extends Pick<KindSpec, "creates" | "clusterCreates"
 /**
  * Says why an instance may not have a child. The kind's role spans all namespaces, so only this check keeps tenants apart.
  */
-export function* findForbidden(
+export function* whyChildForbidden(
   child: Compiled,
   { name, scope }: ChildResource,
   { creates, clusterCreates = [], namespace }: ChildBounds,

@@ -13,7 +13,7 @@ import { groupBy } from "@slipway/objects/facts";
 import type { KindSpec } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
 import {
-  isMadeUp,
+  isMadeUpValue,
   type SampleEdit,
   type SpecCheck,
   SpecSamples,
@@ -24,8 +24,8 @@ import { renderOffline } from "./offline.ts";
 import type { Renderer } from "./renderer.ts";
 import { findStallingChange, type StallingChange } from "./stalling-change.ts";
 import type { ChildChecker } from "./trial/child-checker.ts";
-import { confirmDefects } from "./trial/confirm-defects.ts";
-import { findDefects } from "./trial/find-defects.ts";
+import { confirmChildDefects } from "./trial/confirm-defects.ts";
+import { findChildDefects } from "./trial/find-defects.ts";
 import { findIdleLines } from "./trial/idle-lines.ts";
 import type { TrialResult } from "./trial/trial-result.ts";
 
@@ -51,7 +51,7 @@ interface Stall extends StallingChange {
 const maxEditRenders = { plain: 150, withCharts: 24 } as const;
 
 /** Warns of a render that always fails, of defective children, of lines without effect, and of allowed edits that would stall. */
-export async function foresee(
+export async function foreseeRenderProblems(
   kind: KindSpec,
   renderer: Renderer,
   { nested, checker, source }: Surroundings,
@@ -78,7 +78,7 @@ export async function foresee(
     const failsAlike = ({ spec, failure, hasRead }: TrialResult): boolean =>
       !hasRead &&
       failure !== undefined &&
-      (failure === first.failure || !specValuesIn(kind.schema.spec, spec).some(isMadeUp));
+      (failure === first.failure || !specValuesIn(kind.schema.spec, spec).some(isMadeUpValue));
     // The code may only refuse the form of a made-up string, or some of the choices.
     const choices = samples.editsOf(first.spec).filter(({ isChoice, value }) => isChoice && value !== undefined);
     const others = [
@@ -97,8 +97,8 @@ export async function foresee(
       return [`${kind.kind} ${how} for every spec that was tried, so each instance would stall: ${first.failure}`];
     }
   }
-  const defects = await confirmDefects(kind.kind, rendered, {
-    defectsOf: (order) => findDefects(order, kind, checker),
+  const defects = await confirmChildDefects(kind.kind, rendered, {
+    defectsOf: (order) => findChildDefects(order, kind, checker),
     variantsOf: (spec) => [...specs, ...samples.withUsualTexts(spec)],
     order: (spec) => trial.order(spec, [], true),
   });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { placeOfLookup, selectorOf, sortListed } from "./lookup-rules.ts";
+import { namespaceOfLookup, selectorOf, sortListedObjects } from "./lookup-rules.ts";
 
 const fixedReads = [{ resource: "configmaps", namespace: "platform" }];
 const list = (selector: unknown) => ({ resource: "secrets", name: "", selector: JSON.stringify(selector) });
@@ -15,7 +15,7 @@ test.each([
   ["", ["configmaps"], "other", "other"],
   ["", ["configmaps"], undefined, undefined],
 ])("an instance in %j that also reads %j and names %j reads in %j", (own, reads, namespace, expected) => {
-  const place = placeOfLookup({ resource: "configmaps", name: "a", namespace }, true, {
+  const place = namespaceOfLookup({ resource: "configmaps", name: "a", namespace }, true, {
     namespace: own,
     reads,
     fixedReads,
@@ -25,10 +25,10 @@ test.each([
 
 test("a fixed namespace opens no other resource, and only a cluster-scoped instance lists everywhere", () => {
   const bounds = { namespace: "shop", reads: ["secrets"], fixedReads };
-  expect(placeOfLookup({ ...list(""), namespace: "platform" }, true, bounds)).toHaveProperty("refusal");
-  expect(placeOfLookup(list(""), false, bounds)).toHaveProperty("refusal");
-  expect(placeOfLookup(list(""), true, bounds)).toEqual({ namespace: "shop" });
-  expect(placeOfLookup(list(""), true, { ...bounds, namespace: "" })).toEqual({ namespace: "" });
+  expect(namespaceOfLookup({ ...list(""), namespace: "platform" }, true, bounds)).toHaveProperty("refusal");
+  expect(namespaceOfLookup(list(""), false, bounds)).toHaveProperty("refusal");
+  expect(namespaceOfLookup(list(""), true, bounds)).toEqual({ namespace: "shop" });
+  expect(namespaceOfLookup(list(""), true, { ...bounds, namespace: "" })).toEqual({ namespace: "" });
 });
 
 test.each([
@@ -54,11 +54,11 @@ test.each([
 
 test("a list is ordered by namespace and name, and has a limit", () => {
   const at = (namespace: string, name: string) => ({ apiVersion: "v1", kind: "Secret", metadata: { namespace, name } });
-  expect(sortListed(list(""), [at("a-b", "a"), at("a", "z"), at("a", "b")])).toEqual([
+  expect(sortListedObjects(list(""), [at("a-b", "a"), at("a", "z"), at("a", "b")])).toEqual([
     at("a", "b"),
     at("a", "z"),
     at("a-b", "a"),
   ]);
-  expect(sortListed(list(""), Array(1000).fill(at("a", "a")))).toHaveLength(1000);
-  expect(() => sortListed(list(""), Array(1001).fill(at("a", "a")))).toThrow("the limit is 1000");
+  expect(sortListedObjects(list(""), Array(1000).fill(at("a", "a")))).toHaveLength(1000);
+  expect(() => sortListedObjects(list(""), Array(1001).fill(at("a", "a")))).toThrow("the limit is 1000");
 });

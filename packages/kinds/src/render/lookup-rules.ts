@@ -14,7 +14,7 @@ import {
   SlipwayError,
 } from "@slipway/objects";
 import type { KindSpec } from "../definition/kind-definition.ts";
-import { hasRight, type Right, type Rights } from "../definition/rights.ts";
+import { hasRight, type KindRight, type KindRights } from "../definition/rights.ts";
 import type { AllowedLookup, ResourceScope } from "./object-source.ts";
 import { RenderFailure, RightsDropped } from "./render-failure.ts";
 import type { Lookup } from "./renderer.ts";
@@ -26,7 +26,7 @@ export interface ReadBounds extends Pick<KindSpec, "reads" | "fixedReads" | "clu
   /** The instance's namespace, or `""` if it is cluster-scoped. */
   readonly namespace: string;
   /** The rights that the code was published with. @default the present ones */
-  readonly declared?: Rights | undefined;
+  readonly declared?: KindRights | undefined;
 }
 
 export function describeLookup({ resource, name, selector }: Lookup): string {
@@ -51,9 +51,9 @@ export function selectionOf(lookup: Lookup, scope: ResourceScope, bounds: ReadBo
   }
   if (scope === "not served")
     throw new RenderFailure("Waiting", `${call}: the cluster does not serve that resource yet`);
-  const place = meant ?? placeOfLookup(lookup, scope !== "Cluster", bounds);
+  const place = meant ?? namespaceOfLookup(lookup, scope !== "Cluster", bounds);
   if ("refusal" in place) {
-    const mayBeAllowed = scope === "unknown" && "namespace" in placeOfLookup(lookup, false, bounds);
+    const mayBeAllowed = scope === "unknown" && "namespace" in namespaceOfLookup(lookup, false, bounds);
     if (mayBeAllowed) return selectionOf(lookup, "Cluster", bounds);
     throw new RenderFailure("NotAllowed", place.refusal);
   }
@@ -74,11 +74,11 @@ function placeAsDeclared(
 ): { readonly namespace: string } | undefined {
   const { declared, namespace: own } = bounds;
   if (declared === undefined) return undefined;
-  const meant = placeOfLookup(lookup, isNamespaced, { ...declared, namespace: own });
+  const meant = namespaceOfLookup(lookup, isNamespaced, { ...declared, namespace: own });
   if ("refusal" in meant) return undefined;
-  const present = placeOfLookup({ ...lookup, ...meant }, isNamespaced, bounds);
+  const present = namespaceOfLookup({ ...lookup, ...meant }, isNamespaced, bounds);
   if ("namespace" in present && present.namespace === meant.namespace) return meant;
-  const open: Right = { setting: "reads", resource: lookup.resource };
+  const open: KindRight = { setting: "reads", resource: lookup.resource };
   if (hasRight(declared, { ...open, ...meant })) throw new RightsDropped([{ ...open, ...meant }]);
   throw new RightsDropped([isNamespaced || own === "" ? open : { ...open, scope: "Cluster" }]);
 }
@@ -88,7 +88,7 @@ function isDeclared({ resource }: Lookup, { reads = [], fixedReads = [] }: ReadB
 }
 
 /** The namespace that a call reads in, `""` for none or all, or why it may not. */
-export function placeOfLookup(
+export function namespaceOfLookup(
   lookup: Lookup,
   isNamespaced: boolean,
   { reads = [], fixedReads = [], clusterReads = [], namespace: own }: ReadBounds,
@@ -168,7 +168,7 @@ function invalid(fact: string): never {
  *
  * @throws {RenderFailure} if there are too many objects.
  */
-export function sortListed(lookup: Lookup, found: readonly KubernetesObject[]): KubernetesObject[] {
+export function sortListedObjects(lookup: Lookup, found: readonly KubernetesObject[]): KubernetesObject[] {
   if (found.length > MAX_LISTED) {
     const fact = `${describeLookup(lookup)} finds ${found.length} objects, and the limit is ${MAX_LISTED}.`;
     throw new RenderFailure("RenderFailed", `${fact} Narrow the selector.`);

@@ -11,7 +11,7 @@ interface Replay {
 }
 
 /** Lets a list of objects stand for a cluster. An object without a namespace is found in any. */
-export function offlineSource(objects: readonly KubernetesObject[], { read, inVersion }: Replay): ObjectSource {
+export function offlineObjectSource(objects: readonly KubernetesObject[], { read, inVersion }: Replay): ObjectSource {
   return {
     scopeOf: (name) => builtInScopeOf(name) ?? "unknown",
     async find({ lookup, namespace, selector }) {

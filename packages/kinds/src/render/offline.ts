@@ -19,14 +19,14 @@ import { admit, admitMember } from "../schema/admit.ts";
 import { SpecResolver } from "../schema/resolve-spec.ts";
 import { servedSchema } from "../schema/served-schema.ts";
 import { publicNamesOf } from "./chart-read.ts";
-import { describeChild, findForbidden } from "./forbidden-child.ts";
+import { describeChild, whyChildForbidden } from "./forbidden-child.ts";
 import { metadataForRender } from "./instance-metadata.ts";
-import { isOfResource, offlineSource } from "./offline-source.ts";
+import { isOfResource, offlineObjectSource } from "./offline-source.ts";
 import type { Lookup, Renderer, RenderInput } from "./renderer.ts";
 import { resolveRender } from "./resolver.ts";
 import { findStatusLeak } from "./status-leak.ts";
 
-export interface OfflineOptions {
+export interface OfflineRenderOptions {
   readonly renderer: Renderer;
   readonly revision: string;
   /** The objects that stand for the cluster, in which `observed`, `lookup` and `list` search. */
@@ -56,7 +56,7 @@ export interface OfflineRendering {
 export async function renderOffline(
   kind: KindSpec,
   instance: JsonObject,
-  options: OfflineOptions,
+  options: OfflineRenderOptions,
 ): Promise<OfflineRendering> {
   const observed = options.observed.map((object) => ({ apiVersion: "", metadata: {}, ...object }) as KubernetesObject);
   const { namespace, ...admitted } = admitInstance(kind, instance);
@@ -72,7 +72,7 @@ export async function renderOffline(
       hasPlaceholders: true,
     },
     bounds: { ...kind, namespace },
-    source: offlineSource(observed, options),
+    source: offlineObjectSource(observed, options),
     secrets,
   };
   const { children, status, needs, verdicts = [] } = await resolveRender(resolving, {});
@@ -120,8 +120,8 @@ function findStatusProblems({ schema }: KindSpec, status: JsonObject, secrets: S
   return problems.map((problem) => `render returned an invalid status: ${problem}`);
 }
 
-/** {@link findForbidden} without a cluster that knows the child's resource. */
-export function findForbiddenOffline(
+/** {@link whyChildForbidden} without a cluster that knows the child's resource. */
+export function whyChildForbiddenOffline(
   { creates, clusterCreates }: KindSpec,
   namespace: string,
   child: Compiled,
@@ -132,7 +132,11 @@ export function findForbiddenOffline(
   const name =
     creates.find((each) => isOfResource(object, each)) ??
     [plural ?? pluralOf({ kind }), group].filter(Boolean).join(".");
-  return findForbidden(child, { name, scope: builtInScope({ group, kind }) }, { creates, clusterCreates, namespace });
+  return whyChildForbidden(
+    child,
+    { name, scope: builtInScope({ group, kind }) },
+    { creates, clusterCreates, namespace },
+  );
 }
 
 function* findChildProblems(definition: KindSpec, namespace: string, children: readonly Compiled[]): Generator<string> {
@@ -141,7 +145,7 @@ function* findChildProblems(definition: KindSpec, namespace: string, children: r
     const object = child.value.toJSON() as JsonObject;
     const [group, kind] = [groupOf(textAt(object, "apiVersion")), textAt(object, "kind")];
     const own = textAt(object, "metadata", "namespace");
-    yield* findForbiddenOffline(definition, namespace, child);
+    yield* whyChildForbiddenOffline(definition, namespace, child);
     const key = JSON.stringify([
       formatGroupKind({ group, kind }),
       own || namespace,

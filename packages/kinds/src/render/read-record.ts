@@ -1,8 +1,8 @@
 /** The record of what one render has read. It holds no objects, so the controller can keep one for each instance. */
 import type { Question } from "../guest/protocol.ts";
-import { type KnownState, sortOf } from "./read-sorts.ts";
+import { type CachedRenderState, readSortOf } from "./read-sorts.ts";
 
-export interface Read {
+export interface RecordedRead {
   readonly question: Question;
   /** A digest that differs whenever the answer does. */
   readonly digest: string;
@@ -10,18 +10,18 @@ export interface Read {
   readonly bytes: number;
 }
 
-export type ReadRecord = readonly Read[];
+export type ReadRecord = readonly RecordedRead[];
 
 export function bytesRead(record: ReadRecord): number {
   return record.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 /** Whether the same spec and code may give other children at another time. */
-export function mayVary(record: ReadRecord): boolean {
-  return record.some(({ question }) => sortOf(question).isWrittenOnce !== true);
+export function mayRenderVary(record: ReadRecord): boolean {
+  return record.some(({ question }) => readSortOf(question).isWrittenOnce !== true);
 }
 
 /** Whether the reads that need no request would get the same answers from `known`. Watches report changes of the others. */
-export function areReadsCurrent(record: ReadRecord, known: KnownState): boolean {
-  return record.every(({ question, digest }) => (sortOf(question).digest?.(question, known) ?? digest) === digest);
+export function areReadsCurrent(record: ReadRecord, known: CachedRenderState): boolean {
+  return record.every(({ question, digest }) => (readSortOf(question).digest?.(question, known) ?? digest) === digest);
 }

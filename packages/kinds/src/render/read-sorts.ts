@@ -6,24 +6,24 @@ import { byCodeUnit, formatJson, type KubernetesObject } from "@slipway/objects"
 import { hashOf } from "../definition/hash.ts";
 import type { Question } from "../guest/protocol.ts";
 import { findChild } from "./find-child.ts";
-import { type ReadBounds, selectionOf, sortListed } from "./lookup-rules.ts";
+import { type ReadBounds, selectionOf, sortListedObjects } from "./lookup-rules.ts";
 import type { ObjectSource } from "./object-source.ts";
 import type { RenderInput } from "./renderer.ts";
 
 /** What a render can read without a request. */
-export type KnownState = Pick<RenderInput, "labels" | "annotations" | "secrets" | "observed">;
+export type CachedRenderState = Pick<RenderInput, "labels" | "annotations" | "secrets" | "observed">;
 
 interface FetchContext {
   readonly source: ObjectSource;
   readonly bounds: ReadBounds;
-  readonly known: KnownState;
+  readonly known: CachedRenderState;
   /** Counts the bytes of an answer while it arrives, and throws once there are too many. */
   readonly onBytes: (bytes: number) => void;
 }
 
 interface ReadSort<Asked> {
   /** The digest of the answer, for a sort that needs no request. */
-  digest?(question: Asked, known: KnownState): string;
+  digest?(question: Asked, known: CachedRenderState): string;
   /** Gets an answer that the sandbox has asked for. */
   fetch?(question: Asked, context: FetchContext): Promise<readonly KubernetesObject[]>;
   /** Whether only the controller writes the answer, so that it is taken to be unchanged after a restart. */
@@ -50,12 +50,12 @@ const sorts: { readonly [Asked in Question as Asked["sort"]]: ReadSort<Asked> } 
   },
   list: {
     fetch: async (list, { source, bounds, onBytes }) =>
-      sortListed(list, await source.find(selectionOf(list, source.scopeOf(list.resource), bounds), onBytes)),
+      sortListedObjects(list, await source.find(selectionOf(list, source.scopeOf(list.resource), bounds), onBytes)),
   },
 };
 
 /** How a question is answered. It comes from a bundle, so this controller may not know its sort, and nothing answers it then. */
-export function sortOf({ sort }: Question): ReadSort<Question> {
+export function readSortOf({ sort }: Question): ReadSort<Question> {
   return Object.hasOwn(sorts, sort) ? sorts[sort] : {};
 }
 

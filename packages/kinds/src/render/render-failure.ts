@@ -1,5 +1,5 @@
 import { SlipwayError } from "@slipway/objects";
-import { formatRight, type Right } from "../definition/rights.ts";
+import { formatRight, type KindRight } from "../definition/rights.ts";
 
 /** Says why a render has no result. The reason is that of the instance's conditions. */
 export class RenderFailure extends SlipwayError {
@@ -13,9 +13,9 @@ export class RenderFailure extends SlipwayError {
 
 /** The code needs entries that its own definition had, and the present one lacks. */
 export class RightsDropped extends RenderFailure {
-  readonly rights: readonly Right[];
+  readonly rights: readonly KindRight[];
 
-  constructor(rights: readonly Right[]) {
+  constructor(rights: readonly KindRight[]) {
     const entries = rights.map((each) => `${formatRight(each)} in \`${each.setting}\``).join(" and ");
     super(
       "NotAllowed",

@@ -1,7 +1,7 @@
 import type { Compiled, JsonObject, KubernetesObject } from "@slipway/objects";
 import type { KindCode } from "../definition/kind-definition.ts";
 import type { Question, Selection, Verdict } from "../guest/protocol.ts";
-import type { AskedChart, ChartOutput, ChartRequest, IgnoredValues } from "./chart-read.ts";
+import type { AskedChart, ChartOutput, ChartRequest, IgnoredChartValues } from "./chart-read.ts";
 
 /** Runs the render functions of kinds, each render in a fresh state and within limits. */
 export interface Renderer extends AsyncDisposable {
@@ -15,7 +15,7 @@ export interface Renderer extends AsyncDisposable {
   /** What helm makes of a chart, or why it has failed. That text is not masked. @default charts cannot be rendered */
   renderChart?(request: ChartRequest): Promise<ChartOutput | string>;
   /** Which values of these requests the charts have dropped since `earlier`. @default none are found */
-  findIgnoredValues?(requests: readonly ChartRequest[], earlier: KindCode): Promise<readonly IgnoredValues[]>;
+  findIgnoredValues?(requests: readonly ChartRequest[], earlier: KindCode): Promise<readonly IgnoredChartValues[]>;
 }
 
 export interface RenderInput {
@@ -41,7 +41,7 @@ export interface RenderInput {
   /** The live children, for `observed(child)`. They are matched by group, kind, namespace and name. */
   readonly observed: readonly KubernetesObject[];
   /** The answers to `lookup` and `list` so far. The first that fits a call counts. */
-  readonly lookups: readonly Answer[];
+  readonly lookups: readonly LookupAnswer[];
   /** The answers to other questions so far, by their JSON. @default none are asked, and children are not converted */
   readonly answers?: Readonly<Record<string, readonly KubernetesObject[]>> | undefined;
   /** Names that stay readable in messages although a Secret repeats them. @default none */
@@ -56,7 +56,7 @@ export interface PendingChart extends AskedChart {
   readonly generated: Readonly<Record<string, string>>;
 }
 
-export interface Answer extends Lookup {
+export interface LookupAnswer extends Lookup {
   readonly object: KubernetesObject | undefined;
   /** The objects that a `list` has found. */
   readonly items?: readonly KubernetesObject[] | undefined;

@@ -9,10 +9,10 @@ import { capabilitiesOf } from "./capabilities.ts";
 import { type ChartOutput, findRandomOutput } from "./chart-read.ts";
 import { describeLookup, type ReadBounds } from "./lookup-rules.ts";
 import type { ObjectSource } from "./object-source.ts";
-import { bytesRead, type Read, type ReadRecord } from "./read-record.ts";
-import { digestOfObjects, type KnownState, sortOf } from "./read-sorts.ts";
+import { bytesRead, type ReadRecord, type RecordedRead } from "./read-record.ts";
+import { type CachedRenderState, digestOfObjects, readSortOf } from "./read-sorts.ts";
 import { ReadsTooLarge, RenderFailure } from "./render-failure.ts";
-import type { Answer, PendingChart, Renderer, RenderInput, RenderResult } from "./renderer.ts";
+import type { LookupAnswer, PendingChart, Renderer, RenderInput, RenderResult } from "./renderer.ts";
 
 /** How many answers one render may fetch. Each costs another run of the render. */
 const maxFetches = 100;
@@ -57,7 +57,7 @@ interface ChartContext {
 }
 
 /** A read, with the objects that were fetched for it. */
-export interface FetchedRead extends Read {
+export interface FetchedRead extends RecordedRead {
   readonly objects: readonly KubernetesObject[];
   /** What helm has given, if the read is a chart. */
   readonly output?: ChartOutput | undefined;
@@ -67,7 +67,7 @@ export interface ResolvedRender extends Extract<RenderResult, { outcome: "render
   readonly reads: ReadRecord;
   readonly fetched: readonly FetchedRead[];
   /** The state that the render has seen, with the values that it has generated. */
-  readonly known: KnownState;
+  readonly known: CachedRenderState;
 }
 
 /**
@@ -149,7 +149,9 @@ export async function findChangedReads(
   for (const { question, digest } of earlier) {
     if (changed.has(question.sort)) continue;
     const present =
-      digests.get(keyOfQuestion(question)) ?? sortOf(question).digest?.(question, known) ?? (await askAgain(question));
+      digests.get(keyOfQuestion(question)) ??
+      readSortOf(question).digest?.(question, known) ??
+      (await askAgain(question));
     if (present !== digest) changed.add(question.sort);
   }
   return changed;
@@ -168,7 +170,7 @@ const encoder = new TextEncoder();
 
 async function fetchAnswer(
   question: Question,
-  known: KnownState,
+  known: CachedRenderState,
   usedBytes: number,
   options: ResolverOptions,
   chart?: PendingChart,
@@ -187,7 +189,7 @@ async function fetchAnswer(
     onBytes(JSON.stringify(output).length);
     return { question, bytes, digest: "", objects: output.objects, output };
   }
-  const objects = await sortOf(question).fetch?.(question, { source, bounds, known, onBytes });
+  const objects = await readSortOf(question).fetch?.(question, { source, bounds, known, onBytes });
   if (objects === undefined) {
     throw new RenderFailure(
       "RenderFailed",
@@ -201,7 +203,7 @@ async function fetchAnswer(
 async function renderChart(
   input: string,
   { place, generated: _, ...chart }: PendingChart,
-  known: KnownState,
+  known: CachedRenderState,
   { renderer, revision, charts, secrets }: ResolverOptions,
 ): Promise<ChartOutput> {
   const capabilities = (await charts?.capabilities()) ?? revision.code.capabilities ?? capabilitiesOf();
@@ -214,7 +216,7 @@ async function renderChart(
 
 /** Puts the fetched objects into the form in which a renderer takes them. */
 function answersOf(fetched: readonly FetchedRead[]): Pick<RenderInput, "lookups" | "answers"> {
-  const [lookups, answers]: [Answer[], Record<string, readonly KubernetesObject[]>] = [[], {}];
+  const [lookups, answers]: [LookupAnswer[], Record<string, readonly KubernetesObject[]>] = [[], {}];
   for (const { question, objects } of fetched) {
     if (question.sort === "lookup") lookups.push({ ...question, object: objects[0] });
     else if (question.sort === "list") lookups.push({ ...question, object: undefined, items: objects });
@@ -228,11 +230,15 @@ function assumedQuestions(observes: boolean): readonly Question[] {
   return [{ sort: "labels" }, { sort: "annotations" }, ...(observes ? [{ sort: "children" } as const] : [])];
 }
 
-function recordOf(asked: readonly Question[], known: KnownState, fetched: readonly FetchedRead[]): ReadRecord {
+function recordOf(asked: readonly Question[], known: CachedRenderState, fetched: readonly FetchedRead[]): ReadRecord {
   const generated = Object.keys(known.secrets).map((key): Question => ({ sort: "secret", key }));
   const unfetched = [...asked, ...generated].filter((question) => findRead(fetched, question) === undefined);
   return [
-    ...unfetched.map((question) => ({ question, digest: sortOf(question).digest?.(question, known) ?? "", bytes: 0 })),
+    ...unfetched.map((question) => ({
+      question,
+      digest: readSortOf(question).digest?.(question, known) ?? "",
+      bytes: 0,
+    })),
     ...fetched.map(({ objects: _, output: __, ...read }) => read),
   ];
 }

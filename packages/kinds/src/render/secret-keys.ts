@@ -10,7 +10,7 @@ const maxStemLength = 200;
  * followed by its hash: `jane_40example.com.slipway-HASH`. So is a key that has this form itself, so that no two keys
  * share a value.
  */
-export function entryOfKey(key: string): string {
+export function secretEntryOfKey(key: string): string {
   if (validEntry.test(key) && !hashSuffix.test(key)) return key;
   const escaped = encodeURIComponent(key.toWellFormed())
     .replace(/^\.|[_!~*'()]/g, (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`)
@@ -19,10 +19,10 @@ export function entryOfKey(key: string): string {
 }
 
 /** The key as the author wrote it, for messages. The entry stands in for one that is too long to be read from it. */
-export function keyOfEntry(entry: string): string {
+export function keyOfSecretEntry(entry: string): string {
   try {
     const key = decodeURIComponent(entry.replace(hashSuffix, "").replaceAll("_", "%"));
-    return entryOfKey(key) === entry ? key : entry;
+    return secretEntryOfKey(key) === entry ? key : entry;
   } catch {
     return entry;
   }

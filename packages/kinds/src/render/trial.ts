@@ -3,7 +3,7 @@ import { SecretValues } from "@slipway/objects/secrets";
 import type { KindSpec } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
 import { sampleSpec } from "../schema/sample-spec.ts";
-import { offlineSource } from "./offline-source.ts";
+import { offlineObjectSource } from "./offline-source.ts";
 import { RenderFailure } from "./render-failure.ts";
 import type { Renderer } from "./renderer.ts";
 import { resolveRender } from "./resolver.ts";
@@ -34,7 +34,7 @@ export async function tryKind(kind: KindSpec, renderer: Renderer, isWhole: boole
       revision: { name: `${kind.kind}.${kind.group}`, code: kind },
       input: { name: "sample", spec, labels: {}, annotations: {}, observed: [] },
       bounds: { ...kind, namespace: scope === "Cluster" ? "" : "default" },
-      source: offlineSource([], {}),
+      source: offlineObjectSource([], {}),
       secrets: new SecretValues(),
     };
     await resolveRender(options, {}).catch((error: unknown) => error instanceof RenderFailure || Promise.reject(error));

@@ -32,7 +32,7 @@ function describeField(field: string, from: JsonObject, to: JsonObject): readonl
   return [
     ...Object.keys({ ...from, ...to })
       .filter((keyword) => !otherKeywords.test(keyword))
-      .flatMap((keyword) => describeChange(`the ${keyword} of ${field}`, from[keyword], to[keyword])),
+      .flatMap((keyword) => describeValueChange(`the ${keyword} of ${field}`, from[keyword], to[keyword])),
     ...without(nowRequired, required).map((name) => `${field}.${name} is now required`),
     ...without(required, nowRequired).flatMap((name) =>
       schemaAt(to, [name]) ? `${field}.${name} is no longer required` : [],
@@ -43,7 +43,7 @@ function describeField(field: string, from: JsonObject, to: JsonObject): readonl
 }
 
 /** A sentence about the change of a value, or none if it stays. */
-export function describeChange(
+export function describeValueChange(
   subject: string,
   from: JsonValue | undefined,
   to: JsonValue | undefined,

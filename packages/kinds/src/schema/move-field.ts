@@ -3,7 +3,7 @@ import { commonParent, mapObjectsAt, type Path, parsePath, schemaAt } from "./fi
 import type { Rename } from "./served-schema.ts";
 
 /** Replaces former names. A value under the present name wins. */
-export function withPresentNames(spec: JsonObject, renamed: readonly Rename[], schema: JsonObject): JsonObject {
+export function withPresentFieldNames(spec: JsonObject, renamed: readonly Rename[], schema: JsonObject): JsonObject {
   return renamed.reduce((moved, { from, to }) => moveField(moved, parsePath(from), parsePath(to), schema), spec);
 }
 

@@ -21,7 +21,7 @@ import {
   rebase,
   schemaAt,
 } from "./field-paths.ts";
-import { moveField, withPresentNames } from "./move-field.ts";
+import { moveField, withPresentFieldNames } from "./move-field.ts";
 import { type Rename, readSpecNames, type SpecNames } from "./served-schema.ts";
 
 const maxAliases = 50;
@@ -48,7 +48,7 @@ export class SpecResolver {
     const { schema, renamed } = this.names;
     // A cache may hold what the server sent before the schema changed.
     let spec = withDefaults(pruneSpec(stored, this.#served), this.#served);
-    if (renamed.length > 0) spec = withDefaults(withPresentNames(spec, renamed, schema), schema);
+    if (renamed.length > 0) spec = withDefaults(withPresentFieldNames(spec, renamed, schema), schema);
     if (known !== undefined) {
       for (const [from, to] of this.#movesTo(known)) spec = moveField(spec, from, to, known);
       spec = withDefaults(spec, known);

@@ -2,7 +2,7 @@
 import { readRules } from "@slipway/cel";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue, jsonEquals, objectAt } from "@slipway/objects";
 import { applyDefaults, parseStructuralSchema, validate } from "@slipway/objects/schema";
-import { sampleSpec, usualTexts } from "./sample-spec.ts";
+import { sampleSpec, sampleTexts } from "./sample-spec.ts";
 
 type Steps = readonly (string | number)[];
 
@@ -64,7 +64,7 @@ export class SpecSamples {
       ({ value, node }) => typeof value === "string" && !node.enum,
     );
     if (places.length === 0) return [];
-    return usualTexts.map((text) =>
+    return sampleTexts.map((text) =>
       places.reduce((copy, { steps }) => {
         const next = withAt(copy, steps, text);
         return this.#accepts(next) ? next : copy;
@@ -110,7 +110,7 @@ export class SpecSamples {
 }
 
 /** Whether the author has not offered this value, as a default or as a choice. */
-export function isMadeUp({ node, value }: SpecValue): boolean {
+export function isMadeUpValue({ node, value }: SpecValue): boolean {
   return typeof value !== "object" && typeof value !== "boolean" && node.enum === undefined && node.default !== value;
 }
 
@@ -134,7 +134,7 @@ function neighborsOf(value: JsonValue): readonly JsonValue[] {
   if (typeof value === "number") return [value + 1, value * 2, value - 1];
   if (typeof value !== "string") return [];
   const counted = value.replace(/\d+/, (digits) => `${Number(digits) + 1}`);
-  return [counted, `${value}b`, `b${value}`, ...usualTexts].filter((text) => text !== value);
+  return [counted, `${value}b`, `b${value}`, ...sampleTexts].filter((text) => text !== value);
 }
 
 function withAt(spec: JsonObject, steps: Steps, value: JsonValue | undefined): JsonObject {

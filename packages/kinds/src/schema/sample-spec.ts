@@ -36,7 +36,7 @@ export function sampleSpec(
       return node.default ?? Math.max(Number(node.minimum ?? 1), 1);
     if (node.type !== "object") {
       if (acceptsAnyText(node)) return wordFor(path);
-      return node.default ?? usualTexts.find((text) => fits(node, text)) ?? "a";
+      return node.default ?? sampleTexts.find((text) => fits(node, text)) ?? "a";
     }
     const required = isJsonArray(node.required) ? node.required : [];
     const fields = Object.entries(objectAt(node, "properties"))
@@ -50,7 +50,7 @@ export function sampleSpec(
   return { spec: objectAt(sample(schema, "spec")), freeTexts };
 }
 
-export const usualTexts: readonly string[] = [
+export const sampleTexts: readonly string[] = [
   "1Gi",
   "a",
   "1",
@@ -80,14 +80,14 @@ function usualValueOf(node: JsonObject): JsonValue | undefined {
   const { minimum = 1, maximum = Infinity, minLength = 0, maxLength = Infinity } = node;
   if (node.type === "integer" || node.type === "number")
     return Math.min(Math.max(Number(minimum) + Number(node.exclusiveMinimum === true), 1), Number(maximum));
-  const texts = [textsByFormat.get(node.format) ?? [], "sample".padEnd(Number(minLength), "x"), ...usualTexts].flat();
+  const texts = [textsByFormat.get(node.format) ?? [], "sample".padEnd(Number(minLength), "x"), ...sampleTexts].flat();
   return texts.find((text) => text.length >= Number(minLength) && text.length <= Number(maxLength) && fits(node, text));
 }
 
 function acceptsAnyText(node: JsonObject): boolean {
   if (node["x-kubernetes-validations"] !== undefined || !["", "password"].includes(textAt(node, "format")))
     return false;
-  return usualTexts.some((text) => fits(node, `${text}\n${text}`) || fits(node, `${text}{{${text}`));
+  return sampleTexts.some((text) => fits(node, `${text}\n${text}`) || fits(node, `${text}{{${text}`));
 }
 
 /** Whether a text matches a schema's patterns. One that only RE2 can read matches nothing. */

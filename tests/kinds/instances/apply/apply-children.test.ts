@@ -11,9 +11,9 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import { SecretValues } from "@slipway/objects/secrets";
 import { describe, expect, test } from "vitest";
-import { createContext, type PassContext } from "../../../../packages/kinds/src/instances/context.ts";
+import { createPassContext, type PassContext } from "../../../../packages/kinds/src/instances/context.ts";
 import { findingOfRefusal } from "../../../../packages/kinds/src/instances/status/refusals.ts";
-import { runSteps } from "../../../../packages/kinds/src/instances/steps.ts";
+import { runPassSteps } from "../../../../packages/kinds/src/instances/steps.ts";
 import { indexChildren } from "../../../../packages/kinds/src/record/children.ts";
 
 interface Given extends Pick<PassContext, "parent" | "cached" | "reader"> {
@@ -35,9 +35,9 @@ async function runPass(children: readonly Compiled[], client: KubeClient, { kind
   };
   const request = { ...given, secrets: new SecretValues(), revision: { name: "first", code: {} } };
   const rendered = { children, reads: [], extent: "whole" };
-  const context = createContext(request as never, rendered as never, kind as never, given);
+  const context = createPassContext(request as never, rendered as never, kind as never, given);
   const cause = { ...context.cause, by: new Set(by && [by]), isFirst: false };
-  const { done } = await runSteps({ ...context, ...given, cause, recorded: indexChildren(given.recorded) });
+  const { done } = await runPassSteps({ ...context, ...given, cause, recorded: indexChildren(given.recorded) });
   const refusal = findingOfRefusal({ problems: done?.problems ?? [] }, context);
   return { ...done, refusal, children: done?.record.children as ChildRecord[] | undefined };
 }

@@ -3,10 +3,10 @@ import { controllerRef } from "@slipway/controller";
 import type { KubeClient } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { expect, test } from "vitest";
-import { sparingOrphan } from "../../../../packages/kinds/src/instances/cluster/spare-orphans.ts";
+import { orphanSparingClient } from "../../../../packages/kinds/src/instances/cluster/spare-orphans.ts";
 import { isRestoredWith, reclaimPatch } from "../../../../packages/kinds/src/instances/restore/field-managers.ts";
-import { saveSecret } from "../../../../packages/kinds/src/instances/secrets/generated-secret.ts";
-import { recordAnnotation } from "../../../../packages/kinds/src/record/instance-record.ts";
+import { saveGeneratedSecret } from "../../../../packages/kinds/src/instances/secrets/generated-secret.ts";
+import { instanceRecordAnnotation } from "../../../../packages/kinds/src/record/instance-record.ts";
 
 const settings = (name: string, metadata = {}) => ({
   apiVersion: "v1",
@@ -27,7 +27,7 @@ test("a child that changes before every apply is written all the same", async ()
     await client.patch(refOf(child), [{ op: "add", path: "/metadata/labels", value: { count: `${++count}` } }]);
     return client.apply(object, how);
   };
-  const writer = sparingOrphan({ ...client, apply }, child, instance, kindWith(client));
+  const writer = orphanSparingClient({ ...client, apply }, child, instance, kindWith(client));
   const written = await writer.apply({ ...body, data: { a: "b" } }, { fieldManager: "test" });
   expect(written.data).toEqual({ a: "b" });
   expect(count).toBe(4); // three conflicts, and then a write without a precondition
@@ -38,7 +38,7 @@ test("a generated Secret gets its owner back only while its instance exists", as
   const { client } = cluster;
   const parent = { object: await client.create(settings("instance")), labels: {}, fieldManager: "test" };
   const ref = refOf(await client.create({ ...settings("values"), kind: "Secret" }));
-  const save = async () => saveSecret(parent, await client.get(ref), {}, kindWith(client));
+  const save = async () => saveGeneratedSecret(parent, await client.get(ref), {}, kindWith(client));
   expect((await save())?.metadata.ownerReferences).toHaveLength(1);
 
   await client.patch(ref, [{ op: "remove", path: "/metadata/ownerReferences" }]);
@@ -53,7 +53,7 @@ test("a nested instance that was reclaimed still knows the children that were re
   const restore = (name: string, annotations = {}) =>
     client.create(settings(name, { labels, annotations }), { fieldManager: "restorer" });
   const outer = { object: await restore("outer"), labels, fieldManager: "outer" };
-  const inner = await restore("inner", { [recordAnnotation]: "{}" });
+  const inner = await restore("inner", { [instanceRecordAnnotation]: "{}" });
   const object = await client.patch(refOf(inner), reclaimPatch(inner, outer, []) ?? []);
   expect(reclaimPatch(object, outer, [])).toBeUndefined();
   expect(isRestoredWith(await restore("child"), { object, labels, fieldManager: "inner" })).toBe(true);

@@ -3,23 +3,23 @@ import { customResourceDefinitions } from "@slipway/controller/kinds";
 import { ApiStatusError, conditionOf, formatJson, type KubernetesObject, textAt } from "@slipway/objects";
 import { findOutdatedCrd, isKnownFormat, latestFormat } from "../../definition/format.ts";
 import { hashOf } from "../../definition/hash.ts";
-import { instanceCrd, servedBy } from "../../definition/instance-crd.ts";
+import { instanceCrd, instancesServedBy } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { kindDefinitionCrdRef } from "../../definition/kind-definition-crd.ts";
-import { controllerManager } from "../../definition/names.ts";
+import { controllerFieldManager } from "../../definition/names.ts";
 import { reconciling, stalled } from "../../definition/outcome.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { findStageProblems } from "../../definition/stage-problems.ts";
-import { faultOf } from "../../instances/cluster/faults.ts";
+import { transientFaultOf } from "../../instances/cluster/faults.ts";
 import { readinessRulesOf } from "../../instances/render/ready-when.ts";
 import {
   changesSchema,
-  findCycle,
   findIncompatibility,
+  findNestingCycle,
   findTakenCrd,
 } from "../../preview/definitions/compatibility.ts";
 import { stateOf } from "../../release/stored/report.ts";
-import { type RevisionUse, withKeptStatus } from "./kept-status.ts";
+import { type RevisionUse, withKeptStatusSchema } from "./kept-status.ts";
 import type { DefinitionOutcome } from "./report-definition.ts";
 
 /** On a CRD: a hash of what the controller has applied, so that a restart writes nothing. */
@@ -62,7 +62,7 @@ export async function acceptDefinition(
   }
   // Of the kinds in a circle, the one that closes it is refused.
   const isNew = textAt(definition, "status", "revision") !== revision.name;
-  const cycle = isNew ? findCycle(definition, cluster.objects(kindDefinitionKind).all()) : undefined;
+  const cycle = isNew ? findNestingCycle(definition, cluster.objects(kindDefinitionKind).all()) : undefined;
   if (cycle !== undefined) return stalled("InvalidDefinition", cycle);
   return applyCrd(definition, { own: revision.name, running }, cluster);
 }
@@ -85,11 +85,13 @@ async function applyCrd(
   const taken = findTakenCrd(crd);
   if (taken !== undefined) return stalled("NotOwned", taken);
   if (crd?.metadata.deletionTimestamp !== undefined) return reconciling("Waiting", `the CRD ${name} is being deleted`);
-  const spec = withKeptStatus(definition, use, crd, cluster);
+  const spec = withKeptStatusSchema(definition, use, crd, cluster);
   const hash = hashOf(formatJson(instanceCrd(spec)));
   if (crd?.metadata.annotations?.[appliedAnnotation] !== hash) {
     if (crd !== undefined && changesSchema(spec, crd)) {
-      const instances = isTrue(crd, "Established") ? (await client.list(servedBy(crd).kind, { signal })).items : [];
+      const instances = isTrue(crd, "Established")
+        ? (await client.list(instancesServedBy(crd).kind, { signal })).items
+        : [];
       const problem = findIncompatibility(spec, crd, instances);
       if (problem !== undefined) return { ...problem, ...stalled("IncompatibleSchema", problem.message) };
     }
@@ -99,10 +101,10 @@ async function applyCrd(
       metadata: { ...wanted.metadata, annotations: { ...wanted.metadata.annotations, [appliedAnnotation]: hash } },
     };
     try {
-      crd = await client.apply(body, { fieldManager: controllerManager, force: true, signal });
+      crd = await client.apply(body, { fieldManager: controllerFieldManager, force: true, signal });
     } catch (error) {
       if (!ApiStatusError.isApiStatusError(error) || ![400, 403, 422].includes(error.status.code)) throw error;
-      if (faultOf(error) !== undefined) return reconciling("Waiting", error.message);
+      if (transientFaultOf(error) !== undefined) return reconciling("Waiting", error.message);
       return stalled("InvalidDefinition", error.message);
     }
     crds.wrote(crd);

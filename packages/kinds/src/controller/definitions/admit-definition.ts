@@ -1,23 +1,23 @@
 /** The first part of a pass over a definition, which accepts it, refuses it, or finishes its deletion. */
 import type { CachedClient } from "@slipway/controller";
 import type { KubernetesObject } from "@slipway/objects";
-import { statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf } from "../../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import type { ReconcileOutcome } from "../../definition/outcome.ts";
 import { revisionOf } from "../../operations/read-revisions.ts";
-import { comesEarly } from "../../release/decide/arrival.ts";
+import { arrivesTooEarly } from "../../release/decide/arrival.ts";
 import { saveRevision, storedRevisions } from "../revisions.ts";
 import { acceptDefinition } from "./accept-definition.ts";
-import { dropFormerFields } from "./change-of-publisher.ts";
+import { dropFormerPublisherFields } from "./change-of-publisher.ts";
 import { finalizeDefinition, protectDefinition } from "./delete-definition.ts";
 import { findDroppedRights } from "./dropped-rights.ts";
 import { type KindRunner, type KindRunners, needsDiscovery } from "./kind-runners.ts";
-import { noteDeclared } from "./note-declared.ts";
+import { backfillDeclarations } from "./note-declared.ts";
 import type { DefinitionOutcome } from "./report-definition.ts";
 import { recoverDefinition } from "./restore-definition.ts";
 import type { RetainedRights } from "./retain-rights.ts";
 
-export interface Admission {
+export interface DefinitionAdmission {
   readonly stored: KindDefinition;
   /** The stored definition, with `latest` in its status. */
   readonly accepted: KindDefinition;
@@ -47,10 +47,10 @@ export async function admitDefinition(
   cluster: CachedClient,
   runners: KindRunners,
   rights: RetainedRights,
-): Promise<Admission | undefined> {
+): Promise<DefinitionAdmission | undefined> {
   // These make up for what a second publisher has left in a definition, and for what a restore has taken from it.
   const stored = await recoverDefinition(
-    await dropFormerFields(await protectDefinition(found, cluster), cluster),
+    await dropFormerPublisherFields(await protectDefinition(found, cluster), cluster),
     cluster,
   );
   const { name = "", deletionTimestamp } = stored.metadata;
@@ -61,9 +61,9 @@ export async function admitDefinition(
   const instances = runners.get(name)?.controller.kind.instances;
   const running = instances?.isComplete ? instances.revisions.inUse() : undefined;
   const refusal = deletion?.state === "stalled" ? deletion : await acceptDefinition(stored, revision, running, cluster);
-  const status = statusOf(stored);
+  const status = definitionStatusOf(stored);
   const hasSameCode = refusal === undefined && revision.name === status.revision;
-  if (hasSameCode) await noteDeclared(stored, revision.name, cluster);
+  if (hasSameCode) await backfillDeclarations(stored, revision.name, cluster);
   const verdict = await findDroppedRights(stored, revision.name, cluster, async () =>
     refusal === undefined && status.revision ? (await runners.run(stored, stored))?.controller.kind : undefined,
   );
@@ -71,7 +71,7 @@ export async function admitDefinition(
   const isAccepted = blocker === undefined && isJudged;
   if (isAccepted || hasSameCode) await saveRevision(revision, stored, cluster);
   const all = cluster.objects(kindDefinitionKind).all() as readonly KindDefinition[]; // by their CRD
-  const isEarly = revision.name !== status.revision && comesEarly(stored, all);
+  const isEarly = revision.name !== status.revision && arrivesTooEarly(stored, all);
   const latest = isAccepted && !isEarly ? revision.name : (status.revision ?? "");
   const accepted = { ...stored, status: { ...status, ...(latest !== "" && { revision: latest }) } };
   const runner = latest === "" ? undefined : await runners.run(accepted, stored);

@@ -6,7 +6,7 @@ import { type CachedClient, hasReason } from "@slipway/controller";
 import { customResourceDefinitions } from "@slipway/controller/kinds";
 import type { KubernetesObject } from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
-import { servedBy } from "../../definition/instance-crd.ts";
+import { instancesServedBy } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { formatKey, listSome } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
@@ -39,7 +39,8 @@ export async function finalizeDefinition(
   if (cached.length > 0) return waitingFor(cached);
   const crd = cluster.objects(customResourceDefinitions).get("", definition.metadata.name ?? "");
   try {
-    const instances = crd === undefined ? [] : (await client.listMetadata(servedBy(crd).kind, { signal })).items;
+    const instances =
+      crd === undefined ? [] : (await client.listMetadata(instancesServedBy(crd).kind, { signal })).items;
     if (instances.length > 0) return waitingFor(instances.map(({ metadata }) => formatKey(metadata)));
   } catch (error) {
     if (hasReason(error, "Forbidden")) {
@@ -64,7 +65,10 @@ function waitingFor(instances: readonly string[]): ReconcileOutcome {
 }
 
 /** What a definition reports. A deletion can last for months, so it must not hide a rollout or refused code. */
-export function withDeletion(outcome: ReconcileOutcome, deletion: ReconcileOutcome | undefined): ReconcileOutcome {
+export function outcomeWithDeletion(
+  outcome: ReconcileOutcome,
+  deletion: ReconcileOutcome | undefined,
+): ReconcileOutcome {
   const isIdle = outcome.state === "ready" || outcome.reason === "NotAllowed";
   return deletion !== undefined && isIdle ? deletion : outcome;
 }

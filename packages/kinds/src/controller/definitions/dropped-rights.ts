@@ -1,14 +1,14 @@
 /** What the controller does about a definition that has dropped an entry of `creates` or `reads` too early, as a sync can. */
 import type { CachedClient } from "@slipway/controller";
 import type { KubernetesObject } from "@slipway/objects";
-import { declaredOf } from "../../definition/declared.ts";
-import { type DefinitionStatus, statusOf } from "../../definition/definition-status.ts";
+import { declarationOfRevision } from "../../definition/declared.ts";
+import { type DefinitionStatus, definitionStatusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { reconciling, stalled } from "../../definition/outcome.ts";
 import { droppedRights } from "../../definition/rights.ts";
 import type { RunningKind } from "../../instances/cache/running-kind.ts";
-import { describeNeeds, judgeDefinition, type NeededRight } from "../../preview/definitions/judge-definition.ts";
-import { nameOf, nests } from "../../release/stored/links.ts";
+import { describeNeededRights, judgeDefinition, type NeededRight } from "../../preview/definitions/judge-definition.ts";
+import { nameOfDefinition, nests } from "../../release/stored/links.ts";
 import { loadRevisions, storedRevisions } from "../revisions.ts";
 import type { DefinitionOutcome } from "./report-definition.ts";
 
@@ -39,8 +39,8 @@ export async function findDroppedRights(
   cluster: CachedClient,
   open: () => Promise<RunningKind | undefined>,
 ): Promise<Verdict | undefined> {
-  const mayLack = storedRevisions(nameOf(present), cluster)
-    .map(declaredOf)
+  const mayLack = storedRevisions(nameOfDefinition(present), cluster)
+    .map(declarationOfRevision)
     .some((declared) => declared === undefined || droppedRights(declared.rights, present.spec).length > 0);
   const kind = mayLack ? await open() : undefined;
   if (kind === undefined) return { needs: [] };
@@ -54,7 +54,7 @@ export async function findDroppedRights(
   const needs = [...refused, ...tolerated].filter(({ by }) => by !== "pausedCode");
 
   // A revert goes on: to a completed revision, or to one that was accepted before the code that needs the entry.
-  if (statusOf(present).completedRevisions?.includes(revision)) return { needs };
+  if (definitionStatusOf(present).completedRevisions?.includes(revision)) return { needs };
   const names = [...revisions.keys()];
   const later = names.includes(revision) ? names.slice(names.indexOf(revision) + 1) : [];
   if (refused.some((each) => !later.includes(each.revision)))
@@ -72,7 +72,7 @@ export function withNeededRights(outcome: DefinitionOutcome, needs: readonly Nee
 }
 
 function describe(needs: readonly NeededRight[]): string {
-  const sentences = describeNeeds(needs).map(
+  const sentences = describeNeededRights(needs).map(
     ({ entry, setting, fact }) => `Put ${entry} back into \`${setting}\`, because ${fact}.`,
   );
   return `${sentences.join(" ")} Drop ${sentences.length === 1 ? "it" : "them"} in a later release.`;
@@ -92,9 +92,11 @@ export function withNestedKinds(
   const { rollout } = status;
   if (rollout?.release === undefined) return status;
   const isNeeded = (inner: KindDefinition): boolean =>
-    needs?.some(({ right }) => right.setting === "creates" && right.resource === nameOf(inner)) ??
+    needs?.some(({ right }) => right.setting === "creates" && right.resource === nameOfDefinition(inner)) ??
     nests(definition, inner);
-  const names = all.filter((each) => definition.spec.creates.includes(nameOf(each)) || isNeeded(each)).map(nameOf);
+  const names = all
+    .filter((each) => definition.spec.creates.includes(nameOfDefinition(each)) || isNeeded(each))
+    .map(nameOfDefinition);
   const release = { ...rollout.release, nests: names.length > 0 ? names.sort() : undefined };
   return { ...status, rollout: { ...rollout, release } };
 }

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { deleteCopy } from "../../instances/unique/delete-copy.ts";
+import { deleteRestoredDuplicate } from "../../instances/unique/delete-copy.ts";
 import { formatGrant, parseGrant } from "../../record/grant.ts";
 import { withUniqueValues } from "../../record/unique-values.ts";
 import { GrantKeeper } from "./grant-keeper.ts";
@@ -28,7 +28,10 @@ test.each([
   ["v1", "Namespace", [], true],
 ])("whether a kept copy of %s %s stays", async (apiVersion, type, finalizers, stays) => {
   const { copy, kind, deletions } = copyScene(apiVersion, type, finalizers);
-  expect([await deleteCopy(copy, value, undefined, kind as never), deletions.length]).toEqual([stays, stays ? 0 : 1]);
+  expect([await deleteRestoredDuplicate(copy, value, undefined, kind as never), deletions.length]).toEqual([
+    stays,
+    stays ? 0 : 1,
+  ]);
 });
 
 test("no child is taken for a copy before the instances are listed", async () => {

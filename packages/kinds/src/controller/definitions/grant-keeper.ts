@@ -3,15 +3,15 @@ import { type CachedClient, isLostRace, WorkQueue } from "@slipway/controller";
 import type { KubernetesObject, ObjectRef } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { kindDefinitionKind, kindUser } from "../../definition/kind-definition.ts";
-import { formatKey, instanceLabel, parseKey } from "../../definition/names.ts";
+import { formatKey, instanceLabel, parseInstanceKey } from "../../definition/names.ts";
 import { GrantStore } from "../../instances/cache/grant-store.ts";
 import { ifForbidden } from "../../instances/cluster/faults.ts";
 import type { InstanceController } from "../../instances/instance-controller.ts";
-import { deleteCopy } from "../../instances/unique/delete-copy.ts";
+import { deleteRestoredDuplicate } from "../../instances/unique/delete-copy.ts";
 import { mayCreateResourceOf, readGrantedChild } from "../../instances/unique/settle-values.ts";
-import { isOutsider, mayStillHaveValue } from "../../instances/unique/who-may-use.ts";
-import { type Grant, type Grantee, instanceLabelOf, justGranted } from "../../record/grant.ts";
-import { showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
+import { belongsToNoGrantee, mayStillHaveValue } from "../../instances/unique/who-may-use.ts";
+import { type Grantee, instanceLabelOf, justGranted, type UniqueValueGrant } from "../../record/grant.ts";
+import { showsUniqueValue, uniqueValuesOf } from "../../record/unique-values.ts";
 
 /** How long to wait before a grant is reviewed again, in milliseconds. `restore` is how long a restored grant waits for its instance. */
 const waits = { listing: 2_000, child: 60_000, restore: 3_600_000 } as const;
@@ -69,7 +69,7 @@ export class GrantKeeper implements AsyncDisposable {
   #takenValueOf(child: KubernetesObject): string | undefined {
     return uniqueValuesOf(child).find((value) => {
       const grant = this.store.get(value);
-      return grant !== undefined && isOutsider(child, grant) && showsValue(child, value);
+      return grant !== undefined && belongsToNoGrantee(child, grant) && showsUniqueValue(child, value);
     });
   }
 
@@ -83,8 +83,11 @@ export class GrantKeeper implements AsyncDisposable {
     const owner = kind.instances
       .summaries()
       .filter(({ namespace }) => !namespace || !ref.namespace || namespace === ref.namespace)
-      .find(({ key }) => instanceLabelOf({ ...parseKey(key), definition }) === live.metadata.labels?.[instanceLabel]);
-    await deleteCopy(live, value, owner && kind.instances.get(owner.key), kind);
+      .find(
+        ({ key }) =>
+          instanceLabelOf({ ...parseInstanceKey(key), definition }) === live.metadata.labels?.[instanceLabel],
+      );
+    await deleteRestoredDuplicate(live, value, owner && kind.instances.get(owner.key), kind);
     return undefined;
   }
 
@@ -97,7 +100,7 @@ export class GrantKeeper implements AsyncDisposable {
     return delays.length === 0 ? undefined : Math.min(...delays);
   }
 
-  async #reviewGrantee(grantee: Grantee, grant: Grant): Promise<number | undefined> {
+  async #reviewGrantee(grantee: Grantee, grant: UniqueValueGrant): Promise<number | undefined> {
     const [{ client, host, signal }, { definition, namespace, name }] = [this.#cluster, grantee];
     const kind = this.#controllerOf(definition)?.kind;
     const isDefined = this.#cluster.objects(kindDefinitionKind).get("", definition) !== undefined;

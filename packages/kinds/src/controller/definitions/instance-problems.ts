@@ -1,7 +1,7 @@
 /** The instances that the metrics name. Each is a time series, so their number is limited. */
 import { byCodeUnit } from "@slipway/objects";
 import { groupBy } from "@slipway/objects/facts";
-import { parseKey } from "../../definition/names.ts";
+import { parseInstanceKey } from "../../definition/names.ts";
 import type { InstanceSummary } from "../../instances/cache/instance-cache.ts";
 
 /** How many instances of each kind the metrics name. */
@@ -27,7 +27,7 @@ export function instanceProblemsOf(instances: readonly Subject[]): InstanceProbl
     .slice(0, maxNamedInstances);
   const named = chosen.flatMap(({ instance: { key, reason, isStalled, failing = [] } }) =>
     [...(isStalled ? [{ condition: "Stalled", reason }] : []), ...failing].map((problem) => ({
-      ...parseKey(key),
+      ...parseInstanceKey(key),
       condition: problem.condition,
       // Some operators write a sentence there, which would begin a new series whenever it changes.
       reason: /^[\w.-]{1,80}$/.test(problem.reason) ? problem.reason : "ConditionFailing",

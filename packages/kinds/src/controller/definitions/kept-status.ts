@@ -1,13 +1,13 @@
 /** Keeps in a kind's CRD the status fields of the code that runs, or may soon run again, because a schema reaches all instances at once. */
 import type { CachedClient } from "@slipway/controller";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
-import { declaredOf } from "../../definition/declared.ts";
-import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
+import { declarationOfRevision } from "../../definition/declared.ts";
+import { definitionStatusOf, withdrawnRevisionsOf } from "../../definition/definition-status.ts";
 import { authorStatusSchema } from "../../definition/instance-crd.ts";
 import type { KindDefinition, KindSpec } from "../../definition/kind-definition.ts";
 import { rolloutRecordOf } from "../../definition/rollout-record.ts";
-import { nameOf } from "../../release/stored/links.ts";
-import { lastCompleted } from "../../release/stored/revisions.ts";
+import { nameOfDefinition } from "../../release/stored/links.ts";
+import { lastCompletedRevision } from "../../release/stored/revisions.ts";
 import { widenFields } from "../../schema/widen.ts";
 import { storedRevisions } from "../revisions.ts";
 
@@ -19,26 +19,26 @@ export interface RevisionUse {
 }
 
 /** The definition's spec with the status that its CRD has to serve. Where the need is not known, the CRD keeps all that it has. */
-export function withKeptStatus(
+export function withKeptStatusSchema(
   definition: KindDefinition,
   { own, running }: RevisionUse,
   crd: KubernetesObject | undefined,
   cluster: CachedClient,
 ): KindSpec {
   const { spec } = definition;
-  const { revision: latest = "", rollout } = statusOf(definition);
+  const { revision: latest = "", rollout } = definitionStatusOf(definition);
   const recorded = rolloutRecordOf(definition)?.instances.filter(({ absentSince }) => absentSince === undefined) ?? [];
   const names = new Set([
     latest,
-    lastCompleted(definition, [...withdrawnOf(definition), latest]),
+    lastCompletedRevision(definition, [...withdrawnRevisionsOf(definition), latest]),
     ...(running ?? []),
     ...recorded.map(({ revision }) => revision),
     ...Object.values(rollout?.release?.beside ?? {}),
   ]);
   const served = crd === undefined ? {} : authorStatusSchema(crd);
-  const earlier = storedRevisions(nameOf(definition), cluster)
+  const earlier = storedRevisions(nameOfDefinition(definition), cluster)
     .filter(({ metadata: { name } }) => name !== own && names.has(name))
-    .map((each) => declaredOf(each)?.status ?? served);
+    .map((each) => declarationOfRevision(each)?.status ?? served);
   const status = [...earlier, ...(running === undefined ? [served] : [])].reduce(
     (schema, each): JsonObject => ({ properties: widenFields(schema, each) }),
     spec.schema.status ?? {},

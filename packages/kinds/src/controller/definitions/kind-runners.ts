@@ -6,14 +6,14 @@ import type { KubeClient } from "@slipway/objects";
 import { type KindDefinition, kindDefinitionKind, kindUser } from "../../definition/kind-definition.ts";
 import { ReadBudget } from "../../instances/cache/read-budget.ts";
 import { RecentLists } from "../../instances/cache/recent-lists.ts";
-import { servedAmong } from "../../instances/cache/resources.ts";
+import { servedResourcesAmong } from "../../instances/cache/resources.ts";
 import { fingerprintOfWatches, type KindState, type RunningKind } from "../../instances/cache/running-kind.ts";
 import { InstanceController } from "../../instances/instance-controller.ts";
-import type { Transition } from "../../instances/transition.ts";
+import type { StatusTransition } from "../../instances/transition.ts";
 import { type KindPhase, kindPhaseOf } from "../../release/stored/report.ts";
 import type { Renderer } from "../../render/renderer.ts";
-import { KindRollouts } from "../releases/kind-rollouts.ts";
-import { RecordCache } from "../releases/record-cache.ts";
+import { KindRolloutTracker } from "../releases/kind-rollouts.ts";
+import { RolloutRecordCache } from "../releases/record-cache.ts";
 import { loadRevisions } from "../revisions.ts";
 import { GrantKeeper } from "./grant-keeper.ts";
 import { type InstanceProblems, instanceProblemsOf } from "./instance-problems.ts";
@@ -31,7 +31,7 @@ export interface KindsControllerOptions {
   /** Called after each pass over an instance, with the reason of its `Ready` condition. */
   readonly onPass?: ((definition: string, reason: string, seconds: number) => void) | undefined;
   /** Called when an instance, a definition or a rollout has changed its state. */
-  readonly onTransition?: ((transition: Transition) => void) | undefined;
+  readonly onTransition?: ((transition: StatusTransition) => void) | undefined;
   /** Called just before a child that holds data is pruned or replaced. The message says which, and why. */
   readonly onDataDeleted?: ((definition: string, instance: string, message: string) => void) | undefined;
   /** Called when a pass over a definition or one of its instances throws, and so writes no status. It is tried again. */
@@ -50,8 +50,8 @@ export interface KindStatistics {
 
 export interface KindRunner {
   readonly controller: InstanceController;
-  readonly rollouts: KindRollouts;
-  readonly records: RecordCache;
+  readonly rollouts: KindRolloutTracker;
+  readonly records: RolloutRecordCache;
   /** The result of {@link fingerprintOfWatches} when the runner was started. */
   readonly watched: string;
 }
@@ -168,10 +168,10 @@ export class KindRunners implements AsyncDisposable {
       onChange: (key) => this.#listener.onChange(name, key),
       onChildrenSeen: (key) => this.#listener.onChildrenSeen(name, key),
     });
-    const records = new RecordCache(controller.kind.instances);
+    const records = new RolloutRecordCache(controller.kind.instances);
     const runner = {
       controller,
-      rollouts: new KindRollouts(controller),
+      rollouts: new KindRolloutTracker(controller),
       records,
       watched: fingerprintOfWatches(state),
     };
@@ -183,5 +183,5 @@ export class KindRunners implements AsyncDisposable {
 /** Whether a resource is not served yet, or a watch fails, as it does when its resource is removed or changes its version. */
 export function needsDiscovery({ definition: { spec }, kinds }: KindState, kind: RunningKind | undefined): boolean {
   const names = [...spec.creates, ...(spec.reads ?? []), ...(spec.fixedReads ?? []).map(({ resource }) => resource)];
-  return servedAmong(names, kinds).length < names.length || (kind?.failure !== undefined && !kind.isForbidden);
+  return servedResourcesAmong(names, kinds).length < names.length || (kind?.failure !== undefined && !kind.isForbidden);
 }

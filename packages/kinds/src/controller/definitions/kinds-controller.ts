@@ -2,26 +2,26 @@ import { CachedClient, isLostRace } from "@slipway/controller";
 import { controllerRevisions, customResourceDefinitions } from "@slipway/controller/kinds";
 import { conditionOf, type GroupVersionKind, type ObjectSelection } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
-import { statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf } from "../../definition/definition-status.ts";
 import { crdLabel } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
-import { controllerManager } from "../../definition/names.ts";
+import { controllerFieldManager } from "../../definition/names.ts";
 import { reconciling } from "../../definition/outcome.ts";
-import { findTransition } from "../../instances/transition.ts";
-import { nameOf, nestedKinds } from "../../release/stored/links.ts";
+import { findStatusTransition } from "../../instances/transition.ts";
+import { nameOfDefinition, nestedKinds } from "../../release/stored/links.ts";
 import { NamespaceCache } from "../releases/namespace-cache.ts";
-import { type ParticipatingKind, ReleaseRunner, type StepResult } from "../releases/release-runner.ts";
+import { type ParticipatingKind, ReleaseRunner, type ReleaseStepResult } from "../releases/release-runner.ts";
 import { forgetRevisions, loadRevisions } from "../revisions.ts";
-import { type Admission, admitDefinition } from "./admit-definition.ts";
-import { withDeletion } from "./delete-definition.ts";
+import { admitDefinition, type DefinitionAdmission } from "./admit-definition.ts";
+import { outcomeWithDeletion } from "./delete-definition.ts";
 import { findDroppedRights, withNeededRights, withNestedKinds } from "./dropped-rights.ts";
 import { type KindRunner, KindRunners, type KindStatistics, type KindsControllerOptions } from "./kind-runners.ts";
-import { LinkedQueue } from "./linked-queue.ts";
+import { LinkedKindsQueue } from "./linked-queue.ts";
 import {
   changesOnlyCounts,
   type DefinitionReport,
-  describeWatches,
-  isReported,
+  isAcceptanceReported,
+  outcomeOfWatches,
   reportDefinition,
 } from "./report-definition.ts";
 import { saveRolloutRecord } from "./restore-definition.ts";
@@ -35,12 +35,12 @@ const intervals = { counts: 1_000, wave: 60_000 } as const;
 export class KindsController implements AsyncDisposable {
   readonly #scope = abortScope(undefined);
   readonly #cluster: CachedClient;
-  readonly #queue: LinkedQueue;
+  readonly #queue: LinkedKindsQueue;
   readonly #runners: KindRunners;
   readonly #namespaces: NamespaceCache;
   readonly #releases: ReleaseRunner;
   /** The last admission of each definition, so that a change of one does not admit all linked definitions again. */
-  readonly #admissions = new Map<string, Admission>();
+  readonly #admissions = new Map<string, DefinitionAdmission>();
   readonly #rights: RetainedRights;
   readonly #rightsKeeper: RightsKeeper;
   readonly #onTransition: KindsControllerOptions["onTransition"];
@@ -54,7 +54,7 @@ export class KindsController implements AsyncDisposable {
   constructor(options: KindsControllerOptions) {
     const { client, host } = options;
     const { signal } = this.#scope;
-    this.#cluster = new CachedClient({ client, host, signal, fieldManager: controllerManager, selectionOf });
+    this.#cluster = new CachedClient({ client, host, signal, fieldManager: controllerFieldManager, selectionOf });
     this.#onTransition = options.onTransition;
     this.#rights = new RetainedRights(this.#cluster);
     this.#rightsKeeper = new RightsKeeper(this.#cluster);
@@ -64,7 +64,7 @@ export class KindsController implements AsyncDisposable {
       host.logError(`KindDefinition ${name}`, error);
     };
     const definitions = (): readonly KindDefinition[] => this.#definitions();
-    this.#queue = new LinkedQueue({
+    this.#queue = new LinkedKindsQueue({
       host,
       definitions,
       work: (names, queued) => this.#reconcile(names, queued),
@@ -72,7 +72,9 @@ export class KindsController implements AsyncDisposable {
     });
     this.#namespaces = new NamespaceCache(this.#cluster);
     this.#releases = new ReleaseRunner(this.#namespaces, signal, (name) => this.#queue.add(name));
-    this.#namespaces.store.onChange(() => this.#queueWhere((each) => statusOf(each).rollout?.gate !== undefined));
+    this.#namespaces.store.onChange(() =>
+      this.#queueWhere((each) => definitionStatusOf(each).rollout?.gate !== undefined),
+    );
     this.#namespaces.store.onStateChange(() => this.#queueWhere(() => true));
     const stores = [kindDefinitionKind, customResourceDefinitions, controllerRevisions].map((kind) => {
       const store = this.#cluster.objects(kind);
@@ -109,7 +111,7 @@ export class KindsController implements AsyncDisposable {
 
   /** One pass over some linked definitions. Returns the delay until the next, if one is needed although nothing changes. */
   async #reconcile(names: readonly string[], queued: ReadonlySet<string>): Promise<number | undefined> {
-    const [admissions, failures]: [Admission[], unknown[]] = [[], []];
+    const [admissions, failures]: [DefinitionAdmission[], unknown[]] = [[], []];
     // A definition that cannot be admitted keeps the others from rolling out, but not from being accepted.
     for (const name of names)
       await this.#admit(name, queued.has(name)).then(
@@ -117,9 +119,9 @@ export class KindsController implements AsyncDisposable {
         (error: unknown) => failures.push(error),
       );
     const results = await this.#rollOut(admissions, failures.length > 0);
-    const placeOf = ({ stored }: Admission): number => [...results.keys()].indexOf(nameOf(stored));
+    const placeOf = ({ stored }: DefinitionAdmission): number => [...results.keys()].indexOf(nameOfDefinition(stored));
     for (const admission of admissions.toSorted((a, b) => placeOf(a) - placeOf(b)))
-      await this.#store(admission, results.get(nameOf(admission.stored)), admissions);
+      await this.#store(admission, results.get(nameOfDefinition(admission.stored)), admissions);
     if (failures.length > 0) throw failures[0];
     const nowMs = this.#cluster.host.now().getTime();
     const delayMs = Math.min(
@@ -132,7 +134,7 @@ export class KindsController implements AsyncDisposable {
   }
 
   /** Admits a definition, or reuses its last admission. Returns `undefined` if the definition is gone. */
-  async #admit(name: string, isQueued: boolean): Promise<Admission | undefined> {
+  async #admit(name: string, isQueued: boolean): Promise<DefinitionAdmission | undefined> {
     this.#counting.get(name)?.();
     this.#counting.delete(name);
     const [found, known] = [this.#find(name), this.#admissions.get(name)];
@@ -151,7 +153,10 @@ export class KindsController implements AsyncDisposable {
   }
 
   /** Takes the next step of the releases, as far as the watches and the blockers allow. */
-  #rollOut(admissions: readonly Admission[], hasFailed: boolean): Promise<ReadonlyMap<string, StepResult>> {
+  #rollOut(
+    admissions: readonly DefinitionAdmission[],
+    hasFailed: boolean,
+  ): Promise<ReadonlyMap<string, ReleaseStepResult>> {
     const participants = new Map<string, ParticipatingKind>();
     let unread = hasFailed ? reconciling("Waiting", "reading the definitions of the linked kinds") : undefined;
     for (const admission of admissions) {
@@ -161,7 +166,7 @@ export class KindsController implements AsyncDisposable {
         kind !== undefined &&
         (kind.isForbidden ? !kind.instances.isComplete : !isJudged || !kind.isComplete || kind.failure !== undefined);
       if (isLoading || blocker?.state === "reconciling") {
-        const { message } = blocker?.state === "reconciling" ? blocker : describeWatches(kind);
+        const { message } = blocker?.state === "reconciling" ? blocker : outcomeOfWatches(kind);
         const { kind: name } = definition.spec;
         unread = reconciling(
           "Waiting",
@@ -171,30 +176,35 @@ export class KindsController implements AsyncDisposable {
       if (runner === undefined || isLoading) continue;
       const refusal = refusalOf(admission);
       const revisions = loadRevisions(definition, this.#cluster);
-      participants.set(nameOf(definition), { definition, revisions, refusal, rollouts: runner.rollouts });
+      participants.set(nameOfDefinition(definition), { definition, revisions, refusal, rollouts: runner.rollouts });
     }
     const isObsolete = (): boolean =>
       admissions.some(
-        ({ stored }) => this.#find(nameOf(stored))?.metadata.resourceVersion !== stored.metadata.resourceVersion,
+        ({ stored }) =>
+          this.#find(nameOfDefinition(stored))?.metadata.resourceVersion !== stored.metadata.resourceVersion,
       );
     return this.#releases.step({ participants, definitions: this.#definitions(), unread, isObsolete });
   }
 
   /** Stores what a pass has found out about one definition, and lets its instances follow. */
-  async #store(admission: Admission, step: StepResult | undefined, linked: readonly Admission[]): Promise<void> {
+  async #store(
+    admission: DefinitionAdmission,
+    step: ReleaseStepResult | undefined,
+    linked: readonly DefinitionAdmission[],
+  ): Promise<void> {
     const { stored, accepted, latest, published, blocker, deletion, runner } = admission;
-    const [name, kind] = [nameOf(stored), runner?.controller.kind];
+    const [name, kind] = [nameOfDefinition(stored), runner?.controller.kind];
     // Instances may have moved since the admission.
     const { needs } = (await findDroppedRights(accepted, published, this.#cluster, async () => kind)) ?? {};
     const isRead = needs !== undefined && kind?.isComplete === true && kind.failure === undefined;
-    const outcome = blocker ?? withNeededRights((isRead ? step?.outcome : undefined) ?? describeWatches(kind), needs);
+    const outcome = blocker ?? withNeededRights((isRead ? step?.outcome : undefined) ?? outcomeOfWatches(kind), needs);
     const status = {
-      ...statusOf(accepted),
+      ...definitionStatusOf(accepted),
       ...(isRead && kind.instances.revisions.counts(latest)),
       ...(isRead && step?.status),
     };
     const report = {
-      outcome: withDeletion(outcome, deletion),
+      outcome: outcomeWithDeletion(outcome, deletion),
       status: withNestedKinds(status, stored, this.#definitions(), needs),
     };
     const waits = this.#isJustReported(name) && changesOnlyCounts(stored, report);
@@ -217,15 +227,15 @@ export class KindsController implements AsyncDisposable {
    * less than the last one.
    */
   async #report(
-    { stored, latest, blocker }: Admission,
+    { stored, latest, blocker }: DefinitionAdmission,
     report: DefinitionReport,
     runner: KindRunner | undefined,
   ): Promise<KindDefinition | undefined> {
     const isReading = report.outcome.reason === "Waiting" && runner?.controller.kind.failure === undefined;
-    if (blocker === undefined && isReading && isReported(stored, latest)) return stored;
+    if (blocker === undefined && isReading && isAcceptanceReported(stored, latest)) return stored;
     const written = await reportDefinition(stored, report, this.#cluster);
     if (written !== stored) this.#reportedMs.set(stored.metadata.name ?? "", this.#cluster.host.now().getTime());
-    const transition = written && findTransition(stored, written);
+    const transition = written && findStatusTransition(stored, written);
     if (transition) this.#onTransition?.({ definition: stored.metadata.name ?? "", ...transition });
     return written;
   }
@@ -242,16 +252,18 @@ export class KindsController implements AsyncDisposable {
     linked: readonly KindDefinition[],
     isServed: boolean,
   ): Promise<void> {
-    if (!kind.instances.isComplete || statusOf(definition).rollout === undefined) return;
+    if (!kind.instances.isComplete || definitionStatusOf(definition).rollout === undefined) return;
     const running = kind.instances.revisions.inUse();
     const { latest, stable } = loadRevisions(definition, this.#cluster);
-    const outer = linked.filter((each) => nestedKinds(each, linked).some((inner) => nameOf(inner) === kind.name));
+    const outer = linked.filter((each) =>
+      nestedKinds(each, linked).some((inner) => nameOfDefinition(inner) === kind.name),
+    );
     const hold = [definition, ...outer].flatMap(({ spec }) => spec.rollout?.hold ?? []);
     const record = records.get(definition, stable, hold, this.#cluster.host.now());
     await saveRolloutRecord(definition, record, this.#cluster);
     if (!isServed) return; // only an old revision may still show that an entry was dropped
     const recorded = record.instances.map(({ revision }) => revision);
-    const beside = Object.values(statusOf(definition).rollout?.release?.beside ?? {});
+    const beside = Object.values(definitionStatusOf(definition).rollout?.release?.beside ?? {});
     await forgetRevisions(kind.name, new Set([...running, ...beside, ...recorded, latest, stable]), this.#cluster);
   }
 
@@ -270,7 +282,7 @@ export class KindsController implements AsyncDisposable {
   /** Queues a changed definition, and those whose releases wait for it, which need not be linked to it. */
   #noteDefinition(name: string): void {
     this.#queue.noteDefinition(name, this.#find(name));
-    this.#queueWhere((each) => statusOf(each).rollout?.release?.missing === name);
+    this.#queueWhere((each) => definitionStatusOf(each).rollout?.release?.missing === name);
   }
 
   /** Queues a definition after an instance has changed: at once if that may end a wait, and otherwise later, to renew its counts. */
@@ -307,7 +319,7 @@ export class KindsController implements AsyncDisposable {
   }
 }
 
-function refusalOf({ blocker, runner, isEarly }: Admission): ParticipatingKind["refusal"] {
+function refusalOf({ blocker, runner, isEarly }: DefinitionAdmission): ParticipatingKind["refusal"] {
   if (runner?.controller.kind.failure !== undefined) return "other";
   if (blocker !== undefined) return blocker.removesUsedField ? "field" : "other";
   return isEarly ? "early" : undefined;

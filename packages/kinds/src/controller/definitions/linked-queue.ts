@@ -1,6 +1,6 @@
 import { type ControllerHost, WorkQueue } from "@slipway/controller";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
-import { childResourcesOf, linkKinds, nameOf } from "../../release/stored/links.ts";
+import { childResourcesOf, groupLinkedKinds, nameOfDefinition } from "../../release/stored/links.ts";
 
 interface LinkedQueueOptions {
   readonly host: ControllerHost;
@@ -14,7 +14,7 @@ interface LinkedQueueOptions {
 }
 
 /** A queue of definitions, in which those that are linked by nesting get one pass together. */
-export class LinkedQueue {
+export class LinkedKindsQueue {
   readonly #options: LinkedQueueOptions;
   /** The queue of passes, in which the name of the outermost definition stands for all that are linked to it. */
   readonly #queue: WorkQueue;
@@ -47,7 +47,7 @@ export class LinkedQueue {
     if (creates === this.#creates.get(name)) return;
     if (creates === undefined) this.#creates.delete(name);
     else this.#creates.set(name, creates);
-    const groups = linkKinds(this.#options.definitions()).map((linked) => linked.map(nameOf));
+    const groups = groupLinkedKinds(this.#options.definitions()).map((linked) => linked.map(nameOfDefinition));
     this.#linked = new Map(groups.flatMap((names) => names.map((each) => [each, names] as const)));
     for (const each of [name, ...before]) this.add(each);
   }

@@ -1,14 +1,14 @@
 /** The entries that the controller adds to a kind's history. People's commands add their own. */
 import type { JsonObject } from "@slipway/objects";
-import { type DefinitionStatus, isLatestWithdrawn, statusOf } from "../../definition/definition-status.ts";
-import { entriesOf, formatHistory, type HistoryEntry, newHistoryEntry } from "../../definition/history.ts";
+import { type DefinitionStatus, definitionStatusOf, isLatestWithdrawn } from "../../definition/definition-status.ts";
+import { formatHistory, type HistoryEntry, historyEntriesOf, newHistoryEntry } from "../../definition/history.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { countInstances } from "../../definition/names.ts";
 import { rolloutRecordOf } from "../../definition/rollout-record.ts";
 
 /** The history that belongs into `next`, which is about to replace the status of `stored`. Only what changes with it gets an entry. */
-export function historyAfter(stored: KindDefinition, next: DefinitionStatus, now: Date): JsonObject | undefined {
-  const [before, entries] = [statusOf(stored), [...entriesOf(stored)]];
+export function nextKindHistory(stored: KindDefinition, next: DefinitionStatus, now: Date): JsonObject | undefined {
+  const [before, entries] = [definitionStatusOf(stored), [...historyEntriesOf(stored)]];
   const { revision = "", rollout, instances = 0, updatedInstances = 0 } = next;
   const add = (event: HistoryEntry["event"], message?: string): void =>
     void entries.push(newHistoryEntry(event, [revision], { time: now.toISOString() }, message));

@@ -1,13 +1,13 @@
 /** Writes the status of a definition. */
 import type { CachedClient } from "@slipway/controller";
 import { conditionOf, formatTime, type JsonObject, jsonEquals, shorten } from "@slipway/objects";
-import { type DefinitionStatus, statusOf } from "../../definition/definition-status.ts";
+import { type DefinitionStatus, definitionStatusOf } from "../../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
-import { controllerManager } from "../../definition/names.ts";
+import { controllerFieldManager } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import type { RunningKind } from "../../instances/cache/running-kind.ts";
-import { conditionsFor, isTooLarge, writeStatus } from "../../instances/conditions.ts";
-import { historyAfter } from "./observe-history.ts";
+import { conditionsFor, isObjectTooLarge, writeStatus } from "../../instances/conditions.ts";
+import { nextKindHistory } from "./observe-history.ts";
 
 export type DefinitionOutcome = ReconcileOutcome & Pick<DefinitionStatus, "removesUsedField">;
 
@@ -17,7 +17,7 @@ export interface DefinitionReport {
 }
 
 /** The outcome while the watches of a kind are not complete, or fail. */
-export function describeWatches(kind: RunningKind | undefined): ReconcileOutcome {
+export function outcomeOfWatches(kind: RunningKind | undefined): ReconcileOutcome {
   return kind?.isForbidden
     ? stalled("NotAllowed", `${kind.failure}. Apply the roles that were made with the definition.`)
     : reconciling("Waiting", kind?.failure ?? "reading the instances and their children");
@@ -25,21 +25,21 @@ export function describeWatches(kind: RunningKind | undefined): ReconcileOutcome
 
 /** Whether a report differs from the stored status in the numbers of instances, which its message repeats, and in nothing else. */
 export function changesOnlyCounts(definition: KindDefinition, { outcome, status }: DefinitionReport): boolean {
-  const { instances, updatedInstances } = statusOf(definition);
+  const { instances, updatedInstances } = definitionStatusOf(definition);
   const hasNewCounts = status.instances !== instances || status.updatedInstances !== updatedInstances;
   return (
     hasNewCounts &&
-    isReported(definition, status.revision ?? "") &&
+    isAcceptanceReported(definition, status.revision ?? "") &&
     conditionOf(definition, "Ready")?.reason === outcome.reason &&
     jsonEquals({ ...status, instances, updatedInstances }, definition.status)
   );
 }
 
 /** Whether the status is about the definition as it is, and says that `revision` was accepted. */
-export function isReported(definition: KindDefinition, revision: string): boolean {
+export function isAcceptanceReported(definition: KindDefinition, revision: string): boolean {
   const ready = conditionOf(definition, "Ready");
   const isCurrent = ready !== undefined && ready.observedGeneration === definition.metadata.generation;
-  return isCurrent && ready.reason !== "Waiting" && (statusOf(definition).revision ?? "") === revision;
+  return isCurrent && ready.reason !== "Waiting" && (definitionStatusOf(definition).revision ?? "") === revision;
 }
 
 /**
@@ -62,8 +62,8 @@ export async function reportDefinition(
     writeStatus(definition, { ...status, history }, client, { signal, guard: "resourceVersion" });
   // A definition that has no room for its history keeps what it has, or else goes on without one.
   const ifTooLarge = (history: JsonObject | undefined) => (error: unknown) =>
-    isTooLarge(error) ? write(history) : Promise.reject(error);
-  const written = await write(historyAfter(definition, fields, host.now()))
+    isObjectTooLarge(error) ? write(history) : Promise.reject(error);
+  const written = await write(nextKindHistory(definition, fields, host.now()))
     .catch(ifTooLarge(fields.history))
     .catch(ifTooLarge(undefined));
   if (written === undefined) return undefined;
@@ -75,7 +75,7 @@ export async function reportDefinition(
       type,
       reason,
       message: shorten(message, 1_000),
-      component: controllerManager,
+      component: controllerFieldManager,
     });
   }
   return written as KindDefinition; // the same object

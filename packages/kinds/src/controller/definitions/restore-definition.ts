@@ -1,8 +1,8 @@
 /** Keeps the record of a kind's rollouts where a backup finds it, and reads it back after a restore. */
 import { type CachedClient, hasReason } from "@slipway/controller";
 import type { KubernetesObject } from "@slipway/objects";
-import { statusOf, withdrawnAnnotation, withdrawnOf } from "../../definition/definition-status.ts";
-import { entriesOf, formatHistory, newHistoryEntry } from "../../definition/history.ts";
+import { definitionStatusOf, withdrawnAnnotation, withdrawnRevisionsOf } from "../../definition/definition-status.ts";
+import { formatHistory, historyEntriesOf, newHistoryEntry } from "../../definition/history.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import {
   formatRolloutRecord,
@@ -12,7 +12,7 @@ import {
   rolloutRecordFormat,
   rolloutRecordOf,
 } from "../../definition/rollout-record.ts";
-import { isTooLarge } from "../../instances/conditions.ts";
+import { isObjectTooLarge } from "../../instances/conditions.ts";
 import { findRevision, readStoredRevisions } from "../../operations/read-revisions.ts";
 import { statusAfterRestore } from "../../release/stored/backup.ts";
 import { storedRevisions } from "../revisions.ts";
@@ -22,7 +22,7 @@ const maxAnnotationBytes = 256 * 1024;
 /** Returns the definition with the annotations and the status that it has lost. The caller stores the status. */
 export async function recoverDefinition(found: KindDefinition, cluster: CachedClient): Promise<KindDefinition> {
   const definition = await recoverAnnotations(found, cluster);
-  const record = statusOf(definition).revision === undefined ? rolloutRecordOf(definition) : undefined;
+  const record = definitionStatusOf(definition).revision === undefined ? rolloutRecordOf(definition) : undefined;
   if (record === undefined) return definition;
   const { revision, completedRevisions } = record;
   const published = await findRevision(
@@ -34,7 +34,7 @@ export async function recoverDefinition(found: KindDefinition, cluster: CachedCl
   const observedGeneration = definition.metadata.generation;
   const saved = { ...definition, status: { history: record.history } };
   // `apply` may have recorded already that it has made the definition anew.
-  const since = entriesOf({ ...definition, metadata: {} });
+  const since = historyEntriesOf({ ...definition, metadata: {} });
   const status = statusAfterRestore(record, published.name);
   const { stopped } = status.rollout ?? {};
   const origin = { time: cluster.host.now().toISOString() };
@@ -42,7 +42,7 @@ export async function recoverDefinition(found: KindDefinition, cluster: CachedCl
     stopped && stopped !== record.rollout?.stopped
       ? [newHistoryEntry("stopped", [published.name], origin, stopped.message)]
       : [];
-  const history = formatHistory(saved, [...entriesOf(saved), ...since, ...stops]);
+  const history = formatHistory(saved, [...historyEntriesOf(saved), ...since, ...stops]);
   return { ...definition, status: { ...status, history, observedGeneration } };
 }
 
@@ -51,10 +51,10 @@ async function recoverAnnotations(definition: KindDefinition, cluster: CachedCli
   const { name = "", annotations } = definition.metadata;
   if (annotations?.[rolloutAnnotation] !== undefined) return definition;
   // The cache may not have the revisions yet that were restored just before a new definition.
-  const read = statusOf(definition).revision === undefined ? readStoredRevisions : storedRevisions;
+  const read = definitionStatusOf(definition).revision === undefined ? readStoredRevisions : storedRevisions;
   const record = (await read(name, cluster)).flatMap((each) => rolloutRecordOf(each) ?? []).at(-1);
   if (record === undefined) return definition;
-  const withdrawn = [...new Set([...record.withdrawn, ...withdrawnOf(definition)])].join(",");
+  const withdrawn = [...new Set([...record.withdrawn, ...withdrawnRevisionsOf(definition)])].join(",");
   const lost = {
     [rolloutAnnotation]: formatRolloutRecord(record),
     ...(withdrawn !== "" && { [withdrawnAnnotation]: withdrawn }),
@@ -92,7 +92,7 @@ async function annotate(
       { op: "add", path: "/metadata/annotations", value: { ...annotations, ...added } },
     ]);
   } catch (error) {
-    if (!hasReason(error, "Invalid") && !hasReason(error, "Forbidden") && !isTooLarge(error)) throw error;
+    if (!hasReason(error, "Invalid") && !hasReason(error, "Forbidden") && !isObjectTooLarge(error)) throw error;
     cluster.host.logError(`${object.kind} ${name}: its rollout cannot be recorded for backups`, error);
     return undefined;
   }

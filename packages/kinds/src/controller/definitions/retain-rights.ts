@@ -7,7 +7,7 @@ import { customResourceDefinitions } from "@slipway/controller/kinds";
 import { refOf } from "@slipway/objects/cluster";
 import { retainedRights } from "../../author/rbac.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
-import { controllerManager } from "../../definition/names.ts";
+import { controllerFieldManager } from "../../definition/names.ts";
 
 export class RetainedRights {
   readonly #cluster: CachedClient;
@@ -31,7 +31,7 @@ export class RetainedRights {
         const body = { ...wanted, metadata: { ...wanted.metadata, ownerReferences } };
         const present =
           (await client.get(refOf(wanted), { signal })) ??
-          (await client.create(body, { fieldManager: controllerManager, signal }));
+          (await client.create(body, { fieldManager: controllerFieldManager, signal }));
         // The copy for an earlier CRD or definition of this name is about to be collected.
         if (present.metadata.ownerReferences?.some((owner) => owner.uid !== uid)) return;
       }
@@ -52,9 +52,11 @@ export class RetainedRights {
     const patch = [{ op: "add", path: "/metadata/ownerReferences", value: [{ apiVersion, kind, name, uid }] }] as const;
     this.#retained.delete(name);
     for (const copy of retainedRights(definition)) {
-      await client.patch(refOf(copy), patch, { fieldManager: controllerManager, signal }).catch((error: unknown) => {
-        if (!hasReason(error, "NotFound") && !hasReason(error, "Forbidden")) throw error;
-      });
+      await client
+        .patch(refOf(copy), patch, { fieldManager: controllerFieldManager, signal })
+        .catch((error: unknown) => {
+          if (!hasReason(error, "NotFound") && !hasReason(error, "Forbidden")) throw error;
+        });
     }
   }
 }

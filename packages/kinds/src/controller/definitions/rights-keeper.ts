@@ -7,7 +7,7 @@ import type { GroupVersionKind, KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { definitionOfRight } from "../../author/rbac.ts";
 import { kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
-import { controllerManager } from "../../definition/names.ts";
+import { controllerFieldManager } from "../../definition/names.ts";
 import { finalizersOfRight, hasRightsFinalizer, serviceAccountKind } from "../../definition/rights-finalizer.ts";
 
 /** How long a deleted right waits for the deletion of its definition, which a tool may send later. After that, it is revoked. */
@@ -40,7 +40,7 @@ export class RightsKeeper implements AsyncDisposable {
       client,
       host: { ...host, logError: (subject, error) => hasReason(error, "Forbidden") || report(subject, error) },
       signal,
-      fieldManager: controllerManager,
+      fieldManager: controllerFieldManager,
       selectionOf: (kind) => (kind === serviceAccountKind ? { namespace: kindsNamespace } : undefined),
       transform: withoutContent,
     });

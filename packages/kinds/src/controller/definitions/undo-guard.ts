@@ -1,23 +1,23 @@
 /** Keeps a ready tree as it is if an undo would stall it. An undo restores no schema and no right, so earlier code may no longer work. */
 import { refOfChild, storedFindingsOf } from "@slipway/deploy/engine";
 import { type GroupKind, jsonEquals, type KubernetesObject, parseApiVersion, textAt } from "@slipway/objects";
-import { isLatestWithdrawn, statusOf, withdrawnOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf, isLatestWithdrawn, withdrawnRevisionsOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { formatKey } from "../../definition/names.ts";
 import type { InstanceController } from "../../instances/instance-controller.ts";
 import { declineUndo, dueReturnOf } from "../../instances/plan/decline-undo.ts";
 import { briefFaultMs, unwatchedFinding } from "../../instances/timing.ts";
-import type { FindNested } from "../../preview/instances/preview.ts";
+import type { FindNestedKind } from "../../preview/instances/preview.ts";
 import { previewReturn } from "../../preview/instances/preview-return.ts";
 import { recordedChildren } from "../../record/children.ts";
 import type { Finding } from "../../record/findings.ts";
 import { isManagedBy } from "../../record/owners.ts";
-import { parentOf } from "../../record/parent.ts";
+import { instanceAsParent } from "../../record/parent.ts";
 import { ordinaryOwnersOf } from "../../record/second-owner.ts";
-import { revisionFor } from "../../release/decide/assignment.ts";
+import { assignedRevisionOf } from "../../release/decide/assignment.ts";
 import { releaseOf } from "../../release/decide/grouping.ts";
 import { rolloutInstanceOf } from "../../release/stored/instance.ts";
-import { linkedWith, nameOf, nests } from "../../release/stored/links.ts";
+import { kindsLinkedWith, nameOfDefinition, nests } from "../../release/stored/links.ts";
 
 interface Member {
   readonly instance: KubernetesObject;
@@ -63,11 +63,11 @@ export class UndoGuard {
       .some(({ isActive, isReady }) => isActive && !isReady);
     if (earlier === undefined && isDown) return undefined;
 
-    const [linked, nowMs] = [linkedWith(definition, this.#definitions()), options.host.now().getTime()];
-    const state = JSON.stringify(linked.map((each) => [each.metadata.generation, withdrawnOf(each)]));
-    const seen = this.#seen.get(nameOf(definition));
+    const [linked, nowMs] = [kindsLinkedWith(definition, this.#definitions()), options.host.now().getTime()];
+    const state = JSON.stringify(linked.map((each) => [each.metadata.generation, withdrawnRevisionsOf(each)]));
+    const seen = this.#seen.get(nameOfDefinition(definition));
     const ageMs = seen?.state === state ? nowMs - seen.sinceMs : 0;
-    this.#seen.set(nameOf(definition), { state, sinceMs: nowMs - ageMs });
+    this.#seen.set(nameOfDefinition(definition), { state, sinceMs: nowMs - ageMs });
     const isGathering = ageMs < gatherMs && tree.length > 1 && !releaseOf(definition, linked).every(isLatestWithdrawn);
     const isRecent = ageMs < briefFaultMs;
     const { uid, generation } = root.instance.metadata;
@@ -84,9 +84,9 @@ export class UndoGuard {
 
   /** Whether the caches of a kind have yet to catch up with its definition. */
   #isBehind(definition: KindDefinition): boolean {
-    const controller = this.#controllerOf(nameOf(definition));
-    if (controller === undefined) return Boolean(statusOf(definition).instances);
-    return controller.kind.isListing || !jsonEquals(controller.assigned.withdrawn, withdrawnOf(definition));
+    const controller = this.#controllerOf(nameOfDefinition(definition));
+    if (controller === undefined) return Boolean(definitionStatusOf(definition).instances);
+    return controller.kind.isListing || !jsonEquals(controller.assigned.withdrawn, withdrawnRevisionsOf(definition));
   }
 
   #shared(key: string, nowMs: number, judge: () => Promise<Verdict>): Promise<Verdict> {
@@ -117,17 +117,20 @@ export class UndoGuard {
     return "returns";
   }
 
-  readonly #findNested: FindNested = async (ref) => {
+  readonly #findNested: FindNestedKind = async (ref) => {
     const controller = this.#controllerFor(ref);
     if (controller === undefined) return undefined;
     const { kind, assigned } = controller;
     const stored = [...assigned.revisions.keys()];
-    return { kind, revisionFor: async (instance) => assigned.revisions.get(revisionFor(instance, assigned, stored)) };
+    return {
+      kind,
+      revisionFor: async (instance) => assigned.revisions.get(assignedRevisionOf(instance, assigned, stored)),
+    };
   };
 
   #controllerFor({ group, kind }: GroupKind): InstanceController | undefined {
     const definition = this.#definitions().find(({ spec }) => spec.group === group && spec.kind === kind);
-    return definition && this.#controllerOf(nameOf(definition));
+    return definition && this.#controllerOf(nameOfDefinition(definition));
   }
 
   /** Finds an instance in the namespace of a member, beyond which its tree does not reach. */
@@ -153,7 +156,7 @@ export class UndoGuard {
 function isParent({ instance, controller: { kind } }: Member, child: Member): boolean {
   return (
     nests(kind.state.definition, child.controller.kind.state.definition) &&
-    isManagedBy(parentOf(instance, kind.name), child.instance)
+    isManagedBy(instanceAsParent(instance, kind.name), child.instance)
   );
 }
 

@@ -1,7 +1,7 @@
 import { pause } from "@slipway/objects/cluster";
-import { isLatestWithdrawn, statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf, isLatestWithdrawn } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
-import { nameOf } from "../../release/stored/links.ts";
+import { nameOfDefinition } from "../../release/stored/links.ts";
 
 /**
  * How long a revision counts as recent. A GitOps tool usually writes a commit's definitions in this time, and a server
@@ -10,7 +10,7 @@ import { nameOf } from "../../release/stored/links.ts";
 const recentMs = 5_000;
 
 /** Notes which revisions this leader has only just seen. A test's clock does not govern that time. */
-export class Arrivals {
+export class RevisionArrivals {
   readonly #signal: AbortSignal;
   readonly #onEnd: (name: string) => void;
   /** The last revision that was seen of each definition. */
@@ -23,9 +23,9 @@ export class Arrivals {
   }
 
   isRecent(definition: KindDefinition): boolean {
-    const name = nameOf(definition);
+    const name = nameOfDefinition(definition);
     // A revision that is resumed arrives anew.
-    const revision = isLatestWithdrawn(definition) ? undefined : statusOf(definition).revision;
+    const revision = isLatestWithdrawn(definition) ? undefined : definitionStatusOf(definition).revision;
     const known = this.#seen.get(name);
     if (known !== undefined && known.revision === revision) return known.isRecent;
     const seen = { revision, isRecent: true };

@@ -1,5 +1,5 @@
-import { unanswered } from "../../record/verifications.ts";
-import type { Scheduled } from "../../release/decide/schedule.ts";
+import { unansweredVerifications } from "../../record/verifications.ts";
+import type { ScheduledRelease } from "../../release/decide/schedule.ts";
 import { lags, type Member } from "../../release/decide/trees.ts";
 import type { RolloutInstance } from "../../release/stored/instance.ts";
 
@@ -11,7 +11,7 @@ export class AwaitedInstances {
   /** The keys of the instances whose actions are waited for. */
   readonly #acting = new Set<string>();
 
-  constructor({ release, step, standings, requests }: Scheduled) {
+  constructor({ release, step, standings, requests }: ScheduledRelease) {
     const wait = step.do === "wait" ? step : undefined;
     for (const { gates } of step.do === "complete" ? step.later : wait?.for === "gates" ? wait.trees : [])
       for (const gate of gates) if (gate.is === "action") this.#acting.add(gate.action.key);
@@ -27,10 +27,13 @@ export class AwaitedInstances {
       );
     }
     const verifying = [...requests].filter(
-      ([{ instance }, request]) => unanswered(request, instance.verifications).length > 0,
+      ([{ instance }, request]) => unansweredVerifications(request, instance.verifications).length > 0,
     );
     for (const [member, request] of wait?.for === "verification" ? verifying : [])
-      this.#pending.set(idOf(member), ({ verifications }) => unanswered(request, verifications).length === 0);
+      this.#pending.set(
+        idOf(member),
+        ({ verifications }) => unansweredVerifications(request, verifications).length === 0,
+      );
     const returning =
       wait?.for === "return" ? standings.flatMap((each) => (each.is === "leftOut" ? each.members : [])) : [];
     const trees = new Set(

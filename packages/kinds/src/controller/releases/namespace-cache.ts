@@ -1,7 +1,7 @@
 import { CachedClient, type InformerStore } from "@slipway/controller";
 import { namespaces } from "@slipway/controller/kinds";
 import type { KubernetesObject } from "@slipway/objects";
-import { controllerManager } from "../../definition/names.ts";
+import { controllerFieldManager } from "../../definition/names.ts";
 import type { FindNamespace } from "../../release/stored/calendar.ts";
 import { windowAnnotation } from "../../release/stored/maintenance-window.ts";
 
@@ -18,7 +18,7 @@ export class NamespaceCache {
       client,
       host: quiet,
       signal,
-      fieldManager: controllerManager,
+      fieldManager: controllerFieldManager,
       transform: reduce,
     });
     this.store = this.#cluster.objects(namespaces);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { InformerStore } from "../../../../controller/src/informer-store.ts";
 import { InstanceCache, packInstance } from "../../instances/cache/instance-cache.ts";
-import { RecordCache } from "./record-cache.ts";
+import { RolloutRecordCache } from "./record-cache.ts";
 
 const rollout = { revision: "new", waves: 2, wave: ["x/a", "x/deleted"] };
 const [morning, evening, nextDay] = ["01T08", "01T20", "02T08"].map((time) => new Date(`2026-01-${time}:00:00Z`));
@@ -18,7 +18,7 @@ test.each([
   ["a day has passed", {}, {}, nextDay, false],
 ])("whether a record is kept when %s", (_, changes, edit, now, isKept) => {
   const store = new InformerStore();
-  const cache = new RecordCache(new InstanceCache(store));
+  const cache = new RolloutRecordCache(new InstanceCache(store));
   const report = (revisions: Record<string, string | undefined>, resourceVersion: string) => {
     for (const [name, revision] of Object.entries(revisions)) {
       const metadata = { namespace: "x", name, uid: name, resourceVersion };

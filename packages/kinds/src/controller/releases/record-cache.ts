@@ -1,11 +1,11 @@
-import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf, withdrawnRevisionsOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import type { RolloutRecord } from "../../definition/rollout-record.ts";
 import type { InstanceCache } from "../../instances/cache/instance-cache.ts";
 import { backupRecordOf } from "../../release/stored/backup.ts";
 
 /** Keeps a kind's backup record while only one wave moves. The record counts that wave as moved, and making it sorts all instances. */
-export class RecordCache {
+export class RolloutRecordCache {
   readonly #instances: InstanceCache;
   #kept: { readonly inputs: string; readonly record: RolloutRecord } | undefined;
 
@@ -17,7 +17,7 @@ export class RecordCache {
   }
 
   get(definition: KindDefinition, stable: string, hold: readonly string[], now: Date): RolloutRecord {
-    const { revision, completedRevisions, rollout, history } = statusOf(definition);
+    const { revision, completedRevisions, rollout, history } = definitionStatusOf(definition);
     const { generation } = definition.metadata;
     const day = now.toISOString().slice(0, 10); // deleted instances are recorded for some days
     const inputs = JSON.stringify([
@@ -26,7 +26,7 @@ export class RecordCache {
       completedRevisions,
       rollout,
       history,
-      withdrawnOf(definition),
+      withdrawnRevisionsOf(definition),
       stable,
       hold,
       day,

@@ -1,30 +1,30 @@
 import { SlipwayError } from "@slipway/objects";
-import { type DefinitionStatus, statusOf } from "../../definition/definition-status.ts";
+import { type DefinitionStatus, definitionStatusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
-import type { FindNested } from "../../preview/instances/preview.ts";
+import type { FindNestedKind } from "../../preview/instances/preview.ts";
 import { upcomingRevisionOf } from "../../preview/upcoming-revision.ts";
-import { requestsFor, type Scheduled, schedule } from "../../release/decide/schedule.ts";
+import { type ScheduledRelease, schedule, verificationRequestsFor } from "../../release/decide/schedule.ts";
 import { treeViewOf } from "../../release/decide/tree-view.ts";
 import type { Member } from "../../release/decide/trees.ts";
-import { type KindWrite, statusesOf } from "../../release/statuses.ts";
+import { type KindStatusWrite, statusWritesOf } from "../../release/statuses.ts";
 import type { Kind, KindFacts } from "../../release/stored/kind.ts";
 import type { KindRevisions } from "../../release/stored/revisions.ts";
-import { latestStatusOf } from "../../release/stored/rollout-status.ts";
-import { describeRejection } from "../../release/view/describe-rejection.ts";
-import { dueTimes } from "../../release/view/forecast.ts";
-import { Arrivals } from "./arrivals.ts";
+import { latestRolloutStatusOf } from "../../release/stored/rollout-status.ts";
+import { describeRejectedRevision } from "../../release/view/describe-rejection.ts";
+import { describeDueTimes } from "../../release/view/forecast.ts";
+import { RevisionArrivals } from "./arrivals.ts";
 import { AwaitedInstances } from "./awaited-instances.ts";
-import type { KindRollouts } from "./kind-rollouts.ts";
+import type { KindRolloutTracker } from "./kind-rollouts.ts";
 import type { NamespaceCache } from "./namespace-cache.ts";
 
 /** A kind that has a revision, and whose instances have been read. */
 export interface ParticipatingKind extends Pick<KindFacts, "definition" | "refusal"> {
   readonly revisions: KindRevisions;
-  readonly rollouts: KindRollouts;
+  readonly rollouts: KindRolloutTracker;
 }
 
-export interface StepResult {
+export interface ReleaseStepResult {
   readonly outcome: ReconcileOutcome;
   readonly status: DefinitionStatus;
   readonly delayMs?: number | undefined;
@@ -51,18 +51,18 @@ interface Checked extends Pick<KindFacts, "check"> {
 /** Carries out what the scheduler decides about the releases of linked kinds. A kind alone is a release of one. */
 export class ReleaseRunner {
   readonly #namespaces: NamespaceCache;
-  readonly #arrivals: Arrivals;
+  readonly #arrivals: RevisionArrivals;
   /** By definition, the instances that its release waits for. */
   readonly #awaited = new Map<string, AwaitedInstances>();
 
   /** Takes `wake`, which is called with the name of a definition that needs a step. */
   constructor(namespaces: NamespaceCache, signal: AbortSignal, wake: (name: string) => void) {
     this.#namespaces = namespaces;
-    this.#arrivals = new Arrivals(signal, wake);
+    this.#arrivals = new RevisionArrivals(signal, wake);
   }
 
   /** Takes the next step for each kind that is not refused. The caller stores the statuses in this order; only then do instances move. */
-  async step(context: StepContext): Promise<ReadonlyMap<string, StepResult>> {
+  async step(context: StepContext): Promise<ReadonlyMap<string, ReleaseStepResult>> {
     let all = this.#schedule(context, new Map());
     const waiting = this.#awaitCaches(all, context);
     if (waiting === undefined) all = await this.#check(all, context);
@@ -72,17 +72,17 @@ export class ReleaseRunner {
         this.#awaited.set(kind.name, awaited);
         const { controller } = participantOf(kind, context).rollouts;
         controller.showTrees(treeViewOf(kind, scheduled));
-        if (waiting === undefined) controller.requestVerifications(requestsFor(kind, all));
+        if (waiting === undefined) controller.requestVerifications(verificationRequestsFor(kind, all));
       }
     }
     if (waiting !== undefined) return waiting;
-    const results = new Map<string, StepResult>();
-    for (const write of statusesOf(all)) results.set(write.kind.name, await finish(write, context));
+    const results = new Map<string, ReleaseStepResult>();
+    for (const write of statusWritesOf(all)) results.set(write.kind.name, await finish(write, context));
     return results;
   }
 
   /** Whether the change of an instance may lead to the next step. */
-  mayAdvance(name: string, key: string, { controller }: KindRollouts): boolean {
+  mayAdvance(name: string, key: string, { controller }: KindRolloutTracker): boolean {
     const [instance] = controller.kind.instances.summaries([key]);
     // An ancestor is awaited by the releases of other kinds.
     return [...new Set(this.#awaited.values())].map((each) => each.mayAdvance(name, key, instance)).includes(true);
@@ -93,7 +93,7 @@ export class ReleaseRunner {
     this.#arrivals.forget(name);
   }
 
-  #schedule(context: StepContext, checks: ReadonlyMap<string, Checked>): readonly Scheduled[] {
+  #schedule(context: StepContext, checks: ReadonlyMap<string, Checked>): readonly ScheduledRelease[] {
     const { participants, definitions } = context;
     const kinds = [...participants].map(([name, { definition, revisions, rollouts, refusal }]) => ({
       ...rollouts.factsOf(definition, revisions, !checks.get(name)?.isSurveyed),
@@ -113,7 +113,7 @@ export class ReleaseRunner {
   }
 
   /** Makes the checks that the scheduler asks for, and asks it again after each. */
-  async #check(first: readonly Scheduled[], context: StepContext): Promise<readonly Scheduled[]> {
+  async #check(first: readonly ScheduledRelease[], context: StepContext): Promise<readonly ScheduledRelease[]> {
     const [checks, early] = [new Map<string, Checked>(), new Set<string>()];
     for (let all = first; ; all = this.#schedule(context, checks)) {
       const step = all.map((each) => each.step).find((each) => each.do === "check" && !early.has(each.kind.name));
@@ -124,7 +124,7 @@ export class ReleaseRunner {
         isObsolete: context.isObsolete,
         findNested: nestedAmong(context),
       });
-      const rejection = failures.length > 0 ? describeRejection(failures, keys.length) : undefined;
+      const rejection = failures.length > 0 ? describeRejectedRevision(failures, keys.length) : undefined;
       if (!mayReject) checks.set(kind.name, { ...checks.get(kind.name), isSurveyed: true });
       else if (rejection !== undefined && isEarly(kind, all)) early.add(kind.name);
       else checks.set(kind.name, { check: { rejection } });
@@ -132,7 +132,10 @@ export class ReleaseRunner {
   }
 
   /** The results while a cache is being filled. Without the right to read Namespaces, kinds without stages see no windows. */
-  #awaitCaches(all: readonly Scheduled[], { unread }: StepContext): ReadonlyMap<string, StepResult> | undefined {
+  #awaitCaches(
+    all: readonly ScheduledRelease[],
+    { unread }: StepContext,
+  ): ReadonlyMap<string, ReleaseStepResult> | undefined {
     const { isComplete, isForbidden, failure } = this.#namespaces.store;
     let outcome = unread;
     if (!isForbidden && (!isComplete || failure !== undefined))
@@ -149,14 +152,14 @@ export class ReleaseRunner {
   }
 }
 
-async function finish(write: KindWrite, context: StepContext): Promise<StepResult> {
+async function finish(write: KindStatusWrite, context: StepContext): Promise<ReleaseStepResult> {
   const { kind, status, outcome, isStable, delayMs } = write;
   const { rollouts, revisions, definition } = participantOf(kind, context);
   await rollouts.reserve(write, revisions, context.isObsolete);
-  const due = dueTimes(kind, status, write.scheduled);
+  const due = describeDueTimes(kind, status, write.scheduled);
   rollouts.controller.showDue(due);
   // A record must not forget a kind that is still being read.
-  const rollout = context.unread === undefined ? status : latestStatusOf(kind.definition);
+  const rollout = context.unread === undefined ? status : latestRolloutStatusOf(kind.definition);
   return {
     outcome,
     status: { rollout, completedRevisions: completedAfter(definition, revisions, isStable) },
@@ -166,7 +169,7 @@ async function finish(write: KindWrite, context: StepContext): Promise<StepResul
 }
 
 /** Whether a failed check has to be repeated later, because the server may not have taken up the schema of a nested kind yet. */
-function isEarly({ nested, isSaved }: Kind, all: readonly Scheduled[]): boolean {
+function isEarly({ nested, isSaved }: Kind, all: readonly ScheduledRelease[]): boolean {
   return (
     !isSaved && all.some(({ release }) => release.kinds.some((each) => each.isRecent && nested.includes(each.name)))
   );
@@ -186,7 +189,7 @@ function participantOf({ name }: Kind, { participants }: StepContext): Participa
 }
 
 /** Finds nested kinds for a check among the linked ones, whose caches are at hand. */
-function nestedAmong({ participants }: StepContext): FindNested {
+function nestedAmong({ participants }: StepContext): FindNestedKind {
   return async (ref) => {
     const found = [...participants.values()].find(
       ({ definition: { spec } }) => spec.group === ref.group && spec.kind === ref.kind,
@@ -211,7 +214,7 @@ function completedAfter(
   isComplete: boolean,
 ): readonly string[] {
   const known = new Set([...revisions.keys(), stable, ...recorded.map(({ revision }) => revision)]);
-  const earlier = (statusOf(definition).completedRevisions ?? []).filter(
+  const earlier = (definitionStatusOf(definition).completedRevisions ?? []).filter(
     (each) => known.has(each) && !withdrawn.includes(each) && !(isComplete && each === latest),
   );
   return [...earlier, ...(isComplete ? [latest] : [])];

@@ -4,19 +4,19 @@ import { keyOf } from "@slipway/objects/facts";
 import type { Revision } from "../../definition/revision.ts";
 import type { RunningKind } from "../../instances/cache/running-kind.ts";
 import type { InstanceController } from "../../instances/instance-controller.ts";
-import { prepareIfValid } from "../../instances/targets.ts";
-import { judgeWish, takeValue, wasApplied } from "../../instances/unique/request-values.ts";
+import { preparePassIfValid } from "../../instances/targets.ts";
+import { judgeUniqueValueWish, takeUniqueValue, wasChildApplied } from "../../instances/unique/request-values.ts";
 import {
   childrenWithUniqueValues,
   findUnmarkedValues,
   renderWithRevision,
 } from "../../instances/unique/upcoming-values.ts";
 import { instanceLabelOf, instanceNameOf } from "../../record/grant.ts";
-import { showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
+import { showsUniqueValue, uniqueValuesOf } from "../../record/unique-values.ts";
 import type { KindRevisions } from "../../release/stored/revisions.ts";
 
 /** Gives all instances, also paused and held ones, the values that the latest revision is the first to mark. The oldest goes first. */
-export async function reserveForAll(
+export async function reserveUniqueValues(
   { latest, revisions }: KindRevisions,
   controller: InstanceController,
   isObsolete: () => boolean,
@@ -51,15 +51,15 @@ async function reserveValues(
   const hasAll = marked.flatMap(({ body }) => uniqueValuesOf(body)).every((value) => granted.includes(value));
   const present = hasAll ? undefined : await renderWithRevision(running, instance, kind, reader);
   if (present === undefined) return;
-  const { targets } = prepareIfValid(present);
+  const { targets } = preparePassIfValid(present);
   const upcoming = findUnmarkedValues(targets, marked);
   for (const { key, ref: child, body } of targets) {
     const live = present.cached.find((each) => keyOf(each) === key);
-    if (live === undefined || !wasApplied(live, instance)) continue;
+    if (live === undefined || !wasChildApplied(live, instance)) continue;
     for (const value of upcoming.get(key) ?? []) {
-      if (showsValue(body, value) && !showsValue(live, value)) continue; // an edit that is not applied
+      if (showsUniqueValue(body, value) && !showsUniqueValue(live, value)) continue; // an edit that is not applied
       const wish = { instance: instanceNameOf(instance, kind.name), value, child, live, predatesMark: true };
-      await takeValue(await judgeWish({ ...wish, isReserved: true }, instance, kind), kind);
+      await takeUniqueValue(await judgeUniqueValueWish({ ...wish, isReserved: true }, instance, kind), kind);
     }
   }
 }

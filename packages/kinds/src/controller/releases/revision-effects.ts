@@ -1,7 +1,7 @@
 import type { RolloutStatus } from "../../definition/definition-status.ts";
-import type { CheckResult } from "../../preview/check-revision.ts";
+import type { RevisionCheckResult } from "../../preview/check-revision.ts";
 import type { RolloutInstance } from "../../release/stored/instance.ts";
-import type { Effects } from "../../release/stored/kind.ts";
+import type { InstanceEffects } from "../../release/stored/kind.ts";
 
 type Work = "going on" | "ready" | `ready, but ${string}` | "stalled" | "paused";
 
@@ -15,7 +15,7 @@ function workOf({ isReady, findings, isActive, stall }: RolloutInstance): Work {
 export class RevisionEffects {
   readonly revision: string;
   readonly unaffected: Set<string>;
-  readonly byInstance: Map<string, Effects> = new Map();
+  readonly byInstance: Map<string, InstanceEffects> = new Map();
   /** The state in which each instance was checked. */
   readonly #checked = new Map<string, { readonly specId: string | undefined; readonly work: Work }>();
 
@@ -24,8 +24,8 @@ export class RevisionEffects {
     this.revision = revision;
   }
 
-  note(instances: readonly RolloutInstance[], { unaffected, effects }: CheckResult): void {
-    const shared = new Map<string, Effects>();
+  note(instances: readonly RolloutInstance[], { unaffected, effects }: RevisionCheckResult): void {
+    const shared = new Map<string, InstanceEffects>();
     for (const instance of instances) {
       const { key, specId } = instance;
       this.#checked.set(key, { specId, work: workOf(instance) });

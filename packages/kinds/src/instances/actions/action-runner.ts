@@ -13,28 +13,28 @@ import {
   type ActionRecord,
   actionRecordAnnotation,
   actionRecordOf,
-  formatActions,
-  isOfRelease,
-  type RecordedRun,
-  withoutRun,
-  withRun,
+  formatActionRecord,
+  isRequestedByRelease,
+  type RecordedActionRun,
+  withActionRun,
+  withoutActionRun,
 } from "../../record/action-record.ts";
 import { hookRunOf, renamedAttempt, verifyingAttempt } from "../../record/hook-run.ts";
-import { faultOf, isRetriedSilently, unlessRefused } from "../cluster/faults.ts";
-import { confirmInstance } from "../cluster/instance-writer.ts";
+import { isRetriedSilently, transientFaultOf, unlessRefused } from "../cluster/faults.ts";
+import { confirmInstanceCurrent } from "../cluster/instance-writer.ts";
 import type { PassContext } from "../context.ts";
-import { hasResult, type RunnableHook } from "../hooks/hook-ids.ts";
+import { hookHasResult, type RunnableHook } from "../hooks/hook-ids.ts";
 import { HookObjects } from "../hooks/hook-objects.ts";
-import { isProvisional } from "../render/extent.ts";
-import { describeError } from "../status/refusals.ts";
-import { briefFaultMs, diagnosisMs, stoppingMs, type Wait } from "../timing.ts";
+import { isProvisionalRender } from "../render/extent.ts";
+import { describeRequestError } from "../status/refusals.ts";
+import { briefFaultMs, type ChildWait, diagnoseAfterMs, jobStopGraceMs } from "../timing.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
 import { advanceNestedAction } from "./nested-action.ts";
-import { limitVerification, type StepWait } from "./verification-limits.ts";
+import { type ActionStepWait, limitVerification } from "./verification-limits.ts";
 
 /** A run that has ended in this pass. */
-interface Ended extends Pick<StepWait, "repeatInMs"> {
-  readonly run: RecordedRun;
+interface Ended extends Pick<ActionStepWait, "repeatInMs"> {
+  readonly run: RecordedActionRun;
   readonly failure: string | undefined;
 }
 
@@ -65,11 +65,11 @@ export class ActionRunner {
     throw new SlipwayError(`the annotation ${actionRecordAnnotation} ${fact}`, { code: "DATA_FORMAT_TOO_NEW" });
   }
 
-  get running(): RecordedRun | undefined {
+  get running(): RecordedActionRun | undefined {
     return this.record.runs.find(({ state }) => state === "Running");
   }
 
-  async begin(run: RecordedRun, steps: readonly ActionStep[]): Promise<Wait | undefined> {
+  async begin(run: RecordedActionRun, steps: readonly ActionStep[]): Promise<ChildWait | undefined> {
     const keys = steps.map(({ target }) => target.key);
     await this.#save({ ...run, state: "Running", startTime: this.#now(), steps: keys });
     return this.advance(steps);
@@ -79,11 +79,11 @@ export class ActionRunner {
    * Records the end of a run, and leaves an Event.
    * @param repeatInMs present if the run has no result. A run that a release has asked for then leaves no trace.
    */
-  async end(run: RecordedRun, failure?: string, repeatInMs?: number): Promise<undefined> {
+  async end(run: RecordedActionRun, failure?: string, repeatInMs?: number): Promise<undefined> {
     const { secrets, kind } = this.#context;
     const message = failure && shorten(secrets.mask(failure), 500).toWellFormed();
     this.ended.push({ run, failure: message, repeatInMs });
-    if (repeatInMs !== undefined && isOfRelease(run)) return this.endVerification();
+    if (repeatInMs !== undefined && isRequestedByRelease(run)) return this.endVerification();
     const state = message === undefined ? "Succeeded" : "Failed";
     await this.#save({ ...run, state, message, completionTime: this.#now() });
     const text = `The action ${run.action} has ${message === undefined ? "succeeded" : `failed: ${message}`}`;
@@ -102,7 +102,7 @@ export class ActionRunner {
     for (const live of this.objects.started)
       if (hookRunOf(live, this.#context.parent.object)?.id === run.id)
         await this.objects.delete(live).catch(unlessRefused);
-    if (isOfRelease(run)) await this.#store(withoutRun(this.record, run));
+    if (isRequestedByRelease(run)) await this.#store(withoutActionRun(this.record, run));
     else await this.#save({ ...run, state: "Skipped", message: "it has made way for a change of the instance" });
   }
 
@@ -111,7 +111,7 @@ export class ActionRunner {
    *
    * @param given its steps. @default those of the render
    */
-  async advance(given?: readonly ActionStep[]): Promise<Wait | undefined> {
+  async advance(given?: readonly ActionStep[]): Promise<ChildWait | undefined> {
     for (let run = this.running; run !== undefined; run = this.running) {
       const [key, ...steps] = run.steps ?? [];
       let wait = key === undefined ? undefined : await this.#advanceStep(run, key as ObjectKey, given); // it is only compared
@@ -130,45 +130,48 @@ export class ActionRunner {
   }
 
   async #advanceStep(
-    run: RecordedRun,
+    run: RecordedActionRun,
     key: ObjectKey,
     steps = stepsOfAction(run.action, this.#context),
-  ): Promise<StepWait | undefined> {
+  ): Promise<ActionStepWait | undefined> {
     const step = steps.find(({ target }) => target.key === key) ?? this.#unrendered(run, key);
     if (step === undefined) {
       const { rendered } = this.#context;
-      return { message: rendered.needs ?? "its objects are no longer rendered", hasFailed: !isProvisional(rendered) };
+      return {
+        message: rendered.needs ?? "its objects are no longer rendered",
+        hasFailed: !isProvisionalRender(rendered),
+      };
     }
     try {
       if (!step.isNested) return await this.#advanceObject(run, step.target);
-      if (!run.isStarted) await confirmInstance(this.#context.writer, this.#context.kind);
+      if (!run.isStarted) await confirmInstanceCurrent(this.#context.writer, this.#context.kind);
       const wait = await advanceNestedAction(run, step.target.ref, this.#context);
       await this.#noteStart(run, wait);
       return wait;
     } catch (error) {
       if (isRetriedSilently(error) || this.#context.signal.aborted) throw error;
       // A quota counts the previous Job for a moment, and a server that has just started refuses everybody.
-      const fault = faultOf(error);
+      const fault = transientFaultOf(error);
       const mayPass =
         run.isStarted || fault === "outage" || (fault !== undefined && this.#sinceMs(run.startTime) < briefFaultMs);
-      return { message: describeError(step.target, error), hasFailed: !mayPass, recheckMs: diagnosisMs };
+      return { message: describeRequestError(step.target, error), hasFailed: !mayPass, recheckMs: diagnoseAfterMs };
     }
   }
 
   /** The step of a started object that the render has dropped since, so that it may still finish. */
-  #unrendered({ id, isStarted }: RecordedRun, key: ObjectKey): ActionStep | undefined {
+  #unrendered({ id, isStarted }: RecordedActionRun, key: ObjectKey): ActionStep | undefined {
     const live = this.objects.at(key);
     if (live === undefined || !(isStarted || hookRunOf(live, this.#context.parent.object)?.id === id)) return undefined;
     return { target: createTarget(live), isNested: isInstance(live) && !isHook(live) };
   }
 
-  async #advanceObject(run: RecordedRun, rendered: Target): Promise<StepWait | undefined> {
+  async #advanceObject(run: RecordedActionRun, rendered: Target): Promise<ActionStepWait | undefined> {
     const { parent, deleted = [] } = this.#context;
     const hook = hookOf(run, rendered);
     const { key, ref } = hook.target;
     const isOfRun = (live: KubernetesObject): boolean =>
       keyOf(live) === key && hookRunOf(live, parent.object)?.id === run.id;
-    const fails = (fact: string): Wait => ({ message: `${formatReference(ref)} ${fact}`, hasFailed: true });
+    const fails = (fact: string): ChildWait => ({ message: `${formatReference(ref)} ${fact}`, hasFailed: true });
     if (deleted.some((job) => isOfRun(job) && isCompleteJob(job))) return undefined;
     await this.objects.refresh(hook.target);
     const old = this.objects.at(key);
@@ -177,7 +180,7 @@ export class ActionRunner {
       if (!old && !this.#isStepNew && parent.object.metadata.deletionTimestamp !== undefined)
         return fails("is not created, because it may have run before the instance was deleted");
       if (this.objects.isForeign(hook.target, false)) return fails("already exists, and is not this instance's");
-      if (old && hasResult(rendered) && !run.isRenamed && (await this.objects.isLasting(old))) {
+      if (old && hookHasResult(rendered) && !run.isRenamed && (await this.objects.isLasting(old))) {
         if (this.#context.rendered.ruleOf?.(old))
           return fails(
             "is kept from an earlier run, and readyWhen cannot judge a successor with another name. The kind has to use its setting readiness",
@@ -186,34 +189,34 @@ export class ActionRunner {
         await this.#save(renamed);
         return this.#advanceObject(renamed, rendered);
       }
-      await confirmInstance(this.#context.writer, this.#context.kind);
+      await confirmInstanceCurrent(this.#context.writer, this.#context.kind);
       const wait = await this.objects.start(hook);
       if (wait !== undefined) return wait;
     }
     const live = this.objects.at(key);
-    const gone = { ...fails("was deleted before its result was known"), repeatInMs: diagnosisMs };
+    const gone = { ...fails("was deleted before its result was known"), repeatInMs: diagnoseAfterMs };
     if (live === undefined || !isOfRun(live)) return gone;
     const wait = await this.objects.judge(hook, live);
     await this.#noteStart(run, wait);
     if (wait === undefined || live.metadata.deletionTimestamp === undefined) return wait;
-    const recheckMs = stoppingMs - this.#sinceMs(live.metadata.deletionTimestamp);
+    const recheckMs = jobStopGraceMs - this.#sinceMs(live.metadata.deletionTimestamp);
     return recheckMs > 0
       ? { message: `${formatReference(ref)} is being deleted`, hasFailed: false, live, recheckMs }
       : gone;
   }
 
-  async #noteStart(run: RecordedRun, wait: Wait | undefined): Promise<void> {
+  async #noteStart(run: RecordedActionRun, wait: ChildWait | undefined): Promise<void> {
     if (!run.isStarted && wait?.hasFailed === false) await this.#save({ ...run, isStarted: true });
   }
 
-  #save(run: RecordedRun): Promise<void> {
+  #save(run: RecordedActionRun): Promise<void> {
     this.#isStepNew = true;
-    return this.#store(withRun(this.record, run));
+    return this.#store(withActionRun(this.record, run));
   }
 
   #store(record: ActionRecord): Promise<void> {
     const { writer } = this.#context;
-    return writer.annotate({ [actionRecordAnnotation]: formatActions(record, writer.instance) });
+    return writer.annotate({ [actionRecordAnnotation]: formatActionRecord(record, writer.instance) });
   }
 
   #sinceMs(time: string | undefined): number {
@@ -225,7 +228,7 @@ export class ActionRunner {
   }
 }
 
-function hookOf({ id, action, isRenamed }: RecordedRun, target: Target): RunnableHook {
+function hookOf({ id, action, isRenamed }: RecordedActionRun, target: Target): RunnableHook {
   const attempt = isVerification(action) ? verifyingAttempt : id;
   const hook = { event: "action", id, attempt, target, deletePolicies: ["before-hook-creation"] } as const;
   if (!isRenamed) return hook;

@@ -2,8 +2,8 @@ import type { Target } from "@slipway/deploy";
 import { byCodeUnit } from "@slipway/objects";
 import { hookWeightOf } from "@slipway/objects/facts";
 import type { PassContext } from "../context.ts";
-import { hasResult } from "../hooks/hook-ids.ts";
-import { isMarkOf } from "../render/action-marks.ts";
+import { hookHasResult } from "../hooks/hook-ids.ts";
+import { isMarkOfAction } from "../render/action-marks.ts";
 import { preparePass } from "../targets.ts";
 
 export interface ActionStep {
@@ -20,13 +20,13 @@ export function stepsOfAction(action: string, context: PassContext): readonly Ac
     .filter(({ actions }) => actions.includes(action))
     .flatMap((mark) =>
       (mark.isNested ? targets : own)
-        .filter((target) => isMarkOf(mark, target))
+        .filter((target) => isMarkOfAction(mark, target))
         .map((target) => ({ target, isNested: mark.isNested })),
     )
     .sort(
       ({ target: a }, { target: b }) =>
         hookWeightOf(a.body) - hookWeightOf(b.body) ||
-        Number(hasResult(a)) - Number(hasResult(b)) ||
+        Number(hookHasResult(a)) - Number(hookHasResult(b)) ||
         byCodeUnit(a.ref.name, b.ref.name),
     );
 }

@@ -5,14 +5,14 @@
 import { formatReference, formatTime, type KubernetesObject, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { actionRunsOf, isInstance, metadataPatch } from "@slipway/objects/facts";
-import { controllerManager } from "../../definition/names.ts";
+import { controllerFieldManager } from "../../definition/names.ts";
 import { jsonAnnotationOf } from "../../definition/rollout-record.ts";
 import { runningActionOf } from "../../record/action-record.ts";
 import { isManagedBy } from "../../record/owners.ts";
-import { ifForbidden, isRefusal } from "../cluster/faults.ts";
-import { noteWritten, type PassContext } from "../context.ts";
-import { actionsIn } from "../render/action-marks.ts";
-import type { Wait } from "../timing.ts";
+import { ifForbidden, isWriteRefusal } from "../cluster/faults.ts";
+import { noteWrittenObject, type PassContext } from "../context.ts";
+import { actionNamesIn } from "../render/action-marks.ts";
+import type { ChildWait } from "../timing.ts";
 import { stepsOfAction } from "./action-steps.ts";
 
 const annotation = "slipway/parent-hook";
@@ -21,7 +21,10 @@ const format = 1;
 /** How long after its deadline a note lapses, because a parent that is paused or gone does not remove it. */
 const lapseMs = 3_600_000;
 
-export const parentHookWait: Wait = { message: "it starts when the hook of its parent has finished", hasFailed: false };
+export const parentHookWait: ChildWait = {
+  message: "it starts when the hook of its parent has finished",
+  hasFailed: false,
+};
 
 /** Whether a hook of an instance's parent is due or running. */
 export function awaitsParentHook(instance: KubernetesObject, now: Date): boolean {
@@ -31,12 +34,12 @@ export function awaitsParentHook(instance: KubernetesObject, now: Date): boolean
 }
 
 /** Keeps the nested instances from beginning actions, and returns the wait for one that has begun. */
-export async function announceHook(context: PassContext): Promise<Wait | undefined> {
+export async function announceHookToNested(context: PassContext): Promise<ChildWait | undefined> {
   const { rendered, parent, client, host, kind, signal } = context;
-  const steps = actionsIn(rendered.actionMarks?.filter(({ isNested }) => isNested))
+  const steps = actionNamesIn(rendered.actionMarks?.filter(({ isNested }) => isNested))
     .flatMap((action) => stepsOfAction(action, context))
     .filter(({ isNested }) => isNested);
-  let wait: Wait | undefined;
+  let wait: ChildWait | undefined;
   for (const ref of new Map(steps.map(({ target }) => [target.key, target.ref])).values()) {
     const live = await client.get(ref, { signal }).catch(ifForbidden(() => undefined));
     if (live === undefined || !isManagedBy(parent, live)) continue;
@@ -53,7 +56,7 @@ export async function announceHook(context: PassContext): Promise<Wait | undefin
 }
 
 /** Lets the nested instances begin actions again. */
-export async function withdrawHook(context: PassContext): Promise<void> {
+export async function withdrawHookFromNested(context: PassContext): Promise<void> {
   const { cached, written, parent } = context;
   for (const live of new Map([...cached, ...written].map((each) => [each.metadata.uid, each])).values()) {
     if (live.metadata.annotations?.[annotation] !== undefined && isInstance(live) && isManagedBy(parent, live))
@@ -67,8 +70,11 @@ async function writeNote(live: KubernetesObject, note: string | undefined, conte
   const { [annotation]: _, ...others } = live.metadata.annotations ?? {};
   const patch = metadataPatch(live, { annotations: note === undefined ? others : { ...others, [annotation]: note } });
   try {
-    noteWritten(await client.patch(refOf(live), patch, { fieldManager: controllerManager, signal }), context);
+    noteWrittenObject(
+      await client.patch(refOf(live), patch, { fieldManager: controllerFieldManager, signal }),
+      context,
+    );
   } catch (error) {
-    if (!isRefusal(error)) throw error;
+    if (!isWriteRefusal(error)) throw error;
   }
 }

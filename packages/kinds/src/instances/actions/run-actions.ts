@@ -5,19 +5,19 @@ import { actionRequestsOf, hasEnded, isInstance, isOfAction } from "@slipway/obj
 import {
   actionRecordAnnotation,
   actionRecordOf,
-  formatActions,
-  idOfRequest,
-  reportedRecordOf,
+  formatActionRecord,
+  idOfActionRequest,
+  reportedActionRecordOf,
 } from "../../record/action-record.ts";
 import type { Findings } from "../../record/findings.ts";
 import type { JudgedChildren } from "../apply/await-children.ts";
 import type { WrittenChildren } from "../apply/write-children.ts";
 import { declareHooks } from "../hooks/declare-hooks.ts";
-import { childrenNamedBy } from "../hooks/hook-needs.ts";
-import { actionsIn } from "../render/action-marks.ts";
+import { childrenNeededByHook } from "../hooks/hook-needs.ts";
+import { actionNamesIn } from "../render/action-marks.ts";
 import { listsAllChildren } from "../render/extent.ts";
 import type { ActionReport } from "../status/action-status.ts";
-import { unwatchedFinding, type Wait } from "../timing.ts";
+import { type ChildWait, unwatchedFinding } from "../timing.ts";
 import { ActionRunner } from "./action-runner.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
 import { awaitsParentHook, parentHookWait } from "./parent-hook.ts";
@@ -33,16 +33,16 @@ export async function runActions(
   isHookBusy: boolean,
 ): Promise<{ readonly findings: Findings; readonly report: ActionReport }> {
   const { rendered, cached, secrets, writer, host, verifying } = judged.context;
-  const offered = listsAllChildren(rendered) ? actionsIn(rendered.actionMarks) : undefined;
+  const offered = listsAllChildren(rendered) ? actionNamesIn(rendered.actionMarks) : undefined;
   const hooks = offered && declareHooks(judged.plan.hooks, judged.context);
   if (actionRecordOf(writer.instance)?.serial === 0 && !cached.some(isOfAction) && !verifying?.request)
     return { findings: [], report: { offered, hooks, verifications: renderedVerifications(judged.context) } };
   const runner = new ActionRunner(judged.context);
-  const { sent, serial } = reportedRecordOf(writer.instance);
-  const taken = actionRequestsOf(writer.instance).filter((each) => sent.includes(idOfRequest(each)));
+  const { sent, serial } = reportedActionRecordOf(writer.instance);
+  const taken = actionRequestsOf(writer.instance).filter((each) => sent.includes(idOfActionRequest(each)));
   await writer.annotate({
     ...Object.fromEntries(taken.map(({ annotation }) => [annotation, undefined])),
-    [actionRecordAnnotation]: formatActions(runner.record, writer.instance),
+    [actionRecordAnnotation]: formatActionRecord(runner.record, writer.instance),
   });
   const verifications = new VerificationRunner(runner, judged.context);
   let wait =
@@ -71,14 +71,14 @@ async function beginNext(
   runner: ActionRunner,
   judged: JudgedChildren,
   mayBegin: MayBeginAction,
-): Promise<Wait | undefined> {
+): Promise<ChildWait | undefined> {
   const { rendered, cause, revision, writer } = judged.context;
   const run = runner.record.runs.find((each) => !hasEnded(each));
   if (run === undefined || !cause.isWholeRender) return undefined;
   const steps = stepsOfAction(run.action, judged.context);
   const isNested = steps.length > 0 && steps.every((step) => step.isNested);
   if (!(await mayBegin(isNested)) || !steps.every((step) => hasNeeds(step, judged))) return undefined;
-  const offers = actionsIn(rendered.actionMarks).join(", ") || "none";
+  const offers = actionNamesIn(rendered.actionMarks).join(", ") || "none";
   if (steps.length === 0) return runner.end(run, `the instance has no such action. It offers ${offers}`);
   for (const { target } of steps) {
     const wait = await runner.objects.findRunning(target);
@@ -95,7 +95,7 @@ function hasNeeds({ target, isNested }: ActionStep, { plan, live, readiness }: W
   const own = live.get(target.key);
   if (isNested) return own !== undefined && isInstance(own);
   return (
-    [...childrenNamedBy(target, plan.targets, plan.order)].every((key) => live.has(key) || readiness.has(key)) &&
+    [...childrenNeededByHook(target, plan.targets, plan.order)].every((key) => live.has(key) || readiness.has(key)) &&
     (target.dependsOn ?? []).every((key) => readiness.isReady(key))
   );
 }

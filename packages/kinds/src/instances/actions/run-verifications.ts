@@ -3,22 +3,22 @@
 import { conditionOf, formatReference, objectAt, textAt } from "@slipway/objects";
 import { hasEnded, isVerification } from "@slipway/objects/facts";
 import { hashOf } from "../../definition/hash.ts";
-import { isOfRelease, releasePrefix } from "../../record/action-record.ts";
+import { isRequestedByRelease, releaseRequestPrefix } from "../../record/action-record.ts";
 import type { Findings } from "../../record/findings.ts";
 import {
-  idOfSubject,
-  unanswered,
+  idOfTreeState,
+  unansweredVerifications,
   type Verification,
   type VerificationRequest,
   verificationsOf,
-  withResult,
+  withVerificationResult,
 } from "../../record/verifications.ts";
-import { type PassContext, renderContext } from "../context.ts";
-import { formsOfVerifications } from "../hooks/declare-hooks.ts";
-import { childrenNamedBy } from "../hooks/hook-needs.ts";
+import { type PassContext, renderOutsidePass } from "../context.ts";
+import { hashesOfVerifications } from "../hooks/declare-hooks.ts";
+import { childrenNeededByHook } from "../hooks/hook-needs.ts";
 import { listsAllChildren } from "../render/extent.ts";
-import { prepareIfValid } from "../targets.ts";
-import { diagnosisMs, type Wait } from "../timing.ts";
+import { preparePassIfValid } from "../targets.ts";
+import { type ChildWait, diagnoseAfterMs } from "../timing.ts";
 import type { ActionRunner } from "./action-runner.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
 
@@ -44,27 +44,27 @@ export class VerificationRunner {
     for (const { run, failure, repeatInMs } of this.#runner.ended.filter(({ run }) => isVerification(run.action))) {
       const { action: name } = run;
       const stored = all.get(name) ?? { name };
-      if (request === undefined || !isOfRelease(run)) {
+      if (request === undefined || !isRequestedByRelease(run)) {
         // A pass by hand proves nothing, but it lets the release try again.
         if (failure === undefined && stored.after?.failure !== undefined)
           all.set(name, { ...stored, after: undefined });
       } else if (repeatInMs !== undefined)
         all.set(name, {
           ...stored,
-          postponed: { why: failure ?? "", untilMs: nowMs + repeatInMs, isBrief: repeatInMs <= diagnosisMs },
+          postponed: { why: failure ?? "", untilMs: nowMs + repeatInMs, isBrief: repeatInMs <= diagnoseAfterMs },
         });
-      else all.set(name, withResult(stored, request.when, { ...request.subject, failure, endMs: nowMs }));
+      else all.set(name, withVerificationResult(stored, request.when, { ...request.subject, failure, endMs: nowMs }));
     }
     const isWithdrawn = (name: string): boolean => verifying !== undefined && !verifying.request?.names.includes(name);
     return [...all.values()].map((each) => (isWithdrawn(each.name) ? { ...each, postponed: undefined } : each));
   }
 
   /** Takes the running action as far as it goes, unless it is a verification that a change has overtaken. */
-  async advance(): Promise<Wait | undefined> {
+  async advance(): Promise<ChildWait | undefined> {
     const [run, request] = [this.#runner.running, this.#request];
     if (run === undefined || !isVerification(run.action)) return this.#runner.advance();
     if (!isAsReported(this.#context)) return this.#runner.endVerification();
-    if (!isOfRelease(run)) return this.#runner.advance();
+    if (!isRequestedByRelease(run)) return this.#runner.advance();
     if (this.#context.verifying === undefined)
       return { message: "the controller has yet to read its release", hasFailed: false, recheckMs: 1_000 };
     if (request === undefined || run.request !== idOf(request)) return this.#runner.endVerification();
@@ -73,12 +73,12 @@ export class VerificationRunner {
   }
 
   /** Begins the next verification that the release has asked for, if one is due. */
-  async beginNext(): Promise<Wait | undefined> {
+  async beginNext(): Promise<ChildWait | undefined> {
     const [runner, request, all, { host, parent }] = [this.#runner, this.#request, this.all, this.#context];
     if (request === undefined) return undefined;
     const dueInMs = (name: string): number =>
       (all.find((each) => each.name === name)?.postponed?.untilMs ?? 0) - host.now().getTime();
-    const [action] = unanswered(request, all).toSorted((a, b) => dueInMs(a) - dueInMs(b));
+    const [action] = unansweredVerifications(request, all).toSorted((a, b) => dueInMs(a) - dueInMs(b));
     if (action === undefined) return undefined;
     // A result is safe only in the status, so the pass that has found one writes nothing else first.
     const recheckMs = runner.ended.length > 0 ? 1 : dueInMs(action);
@@ -98,13 +98,13 @@ export class VerificationRunner {
     const { parent, secrets, kind, reader, verifying, recorded } = this.#context;
     const revision = verifying?.latest;
     const cached = kind.children.of(parent);
-    const next = revision && (await renderContext({ parent, secrets, revision, cached }, kind, { reader }));
+    const next = revision && (await renderOutsidePass({ parent, secrets, revision, cached }, kind, { reader }));
     if (next === undefined || "state" in next) return next?.message ?? "its revision is not stored";
-    const { targets, order, invalid } = prepareIfValid(next);
+    const { targets, order, invalid } = preparePassIfValid(next);
     const steps = invalid === undefined ? stepsOfAction(name, next) : [];
     if (steps.length === 0)
       return invalid ?? "the render no longer has it. If that is meant, publish its kind without it";
-    const needs = steps.flatMap(({ target }) => [...childrenNamedBy(target, targets, order)]);
+    const needs = steps.flatMap(({ target }) => [...childrenNeededByHook(target, targets, order)]);
     const missing = targets.find(({ key }) => needs.includes(key) && !recorded.has(key));
     return missing ? `it needs ${formatReference(missing.ref)}, which comes with the new revision` : steps;
   }
@@ -123,7 +123,7 @@ export class VerificationRunner {
 export function renderedVerifications({ rendered, parent, revision }: PassContext): readonly Verification[] {
   const stored = verificationsOf(parent.object);
   if (!listsAllChildren(rendered)) return stored;
-  const forms = new Map(formsOfVerifications(rendered.actionMarks));
+  const forms = new Map(hashesOfVerifications(rendered.actionMarks));
   // A fault elsewhere in the tree can make a verification vanish. Only an edit, or a revision that was known to lack it, removes one that has passed.
   const last = objectAt(parent.object, "status", "reconciled");
   for (const { name, form, before } of last.generation === parent.object.metadata.generation ? stored : []) {
@@ -147,5 +147,5 @@ function isAsReported({ parent: { object }, revision }: PassContext): boolean {
 }
 
 function idOf({ when, subject }: VerificationRequest): string {
-  return `${releasePrefix}${when} ${idOfSubject(subject)}`;
+  return `${releaseRequestPrefix}${when} ${idOfTreeState(subject)}`;
 }

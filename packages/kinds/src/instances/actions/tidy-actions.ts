@@ -10,7 +10,7 @@ import {
   metadataPatch,
   runsToEnd,
 } from "@slipway/objects/facts";
-import { actionRecordOf, reportedRecordOf } from "../../record/action-record.ts";
+import { actionRecordOf, reportedActionRecordOf } from "../../record/action-record.ts";
 import { hookRunOf, isOfVerification } from "../../record/hook-run.ts";
 import { unlessRefused } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
@@ -28,7 +28,7 @@ export async function tidyActions(
 ): Promise<void> {
   const isDropped = (key: ObjectKey): boolean =>
     listsAllChildren(rendered) && ![...plan.hooks, ...plan.targets].some((each) => each.key === key);
-  const { runs } = reportedRecordOf(instance);
+  const { runs } = reportedActionRecordOf(instance);
   // An action stalls nothing, even if admission protects its object.
   const remove = (live: KubernetesObject): Promise<unknown> => objects.delete(live).catch(unlessRefused);
   for (const key of cached.filter(isOfAction).map(keyOf)) {

@@ -7,13 +7,13 @@ import { simulatedAnnotation } from "../../definition/names.ts";
 import type { ChildRecords } from "../../record/children.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
 import { listsAllChildren } from "../render/extent.ts";
-import { diagnosisMs, unwatchedFinding, type Wait } from "../timing.ts";
+import { type ChildWait, diagnoseAfterMs, unwatchedFinding } from "../timing.ts";
 import type { WrittenChildren } from "./write-children.ts";
 
 /** The children of a pass, once the readiness of each is judged. */
 export interface JudgedChildren extends WrittenChildren {
   /** The child that keeps the instance from being ready. */
-  readonly waitingFor: Wait | undefined;
+  readonly waitingFor: ChildWait | undefined;
 }
 
 export async function awaitChildren(written: WrittenChildren): Promise<JudgedChildren> {
@@ -49,7 +49,7 @@ export async function findOtherPodTrouble(judged: JudgedChildren, children: Chil
   );
   const findings: Finding[] = [];
   for (const { key, ref } of plan.targets) {
-    if (waitedMs < diagnosisMs && children.get(key)?.failing === undefined && !known.includes(key)) continue;
+    if (waitedMs < diagnoseAfterMs && children.get(key)?.failing === undefined && !known.includes(key)) continue;
     const child = live.get(key);
     if (child === undefined || child.metadata.uid === waitingFor?.live?.metadata.uid) continue;
     if (!isCustom(child) && (readiness.isReady(key) || !readiness.has(key))) continue;
@@ -70,7 +70,7 @@ export function findStandIns({ waitingFor, context }: JudgedChildren): Findings 
   const awaited = waitingFor?.live ? [waitingFor.live] : rendered.needs === undefined ? [] : cached;
   const shown = waitingFor === undefined && listsAllChildren(rendered) ? cached : awaited;
   const findings = shown.filter(hasStandIn).map((each): Finding => ({ reason: "Simulated", child: refOf(each) }));
-  const silent = kind.options.lacksOperators && waitedMs >= diagnosisMs && awaited.find(isSilent);
+  const silent = kind.options.lacksOperators && waitedMs >= diagnoseAfterMs && awaited.find(isSilent);
   return silent ? [...findings, { reason: "NoOperator", child: refOf(silent) }] : findings;
 }
 

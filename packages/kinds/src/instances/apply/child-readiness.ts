@@ -26,7 +26,7 @@ import {
 import { exitsOf, hasStatusCode, isCustom, isJob, isWorkload, rollsOut, untilSteadyMs } from "@slipway/objects/facts";
 import type { LiveObjects } from "../../record/children.ts";
 import type { PassContext } from "../context.ts";
-import { diagnosisMs, type Wait } from "../timing.ts";
+import { type ChildWait, diagnoseAfterMs } from "../timing.ts";
 import { NewRoutes } from "./new-routes.ts";
 
 type Notes = StatusNotes & Pick<ChildRecord, "isNewRoute">;
@@ -56,7 +56,7 @@ export class ChildReadiness {
   readonly #rules: ReadinessRules | undefined;
   readonly #newRoutes: NewRoutes;
   /** The workloads that report to be ready, but do not count as ready yet. */
-  readonly #unsteady = new Map<ObjectKey, Pick<Wait, "message" | "recheckMs">>();
+  readonly #unsteady = new Map<ObjectKey, Pick<ChildWait, "message" | "recheckMs">>();
 
   constructor(context: PassContext, rules: ReadinessRules | undefined, dropped: readonly Pick<Target, "ref">[] = []) {
     this.#context = context;
@@ -203,9 +203,9 @@ export class ChildReadiness {
    * Finds the child that the instance waits for, and why. A failed one comes first.
    * @param leaving children whose predecessors are still being deleted
    */
-  async findWait(targets: readonly Target[], [leaving]: readonly Target[]): Promise<Wait | undefined> {
+  async findWait(targets: readonly Target[], [leaving]: readonly Target[]): Promise<ChildWait | undefined> {
     const { reader, waitedMs = 0, signal } = this.#context;
-    const diagnoses = waitedMs >= diagnosisMs;
+    const diagnoses = waitedMs >= diagnoseAfterMs;
     const unready = targets.filter(({ key }) => this.has(key) && !this.isReady(key));
     const failed = unready.filter(({ key }) => this.#verdicts.get(key)?.readiness.state === "failed");
     if (diagnoses) await this.#noteCrashes(unready);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { mustAwaitDependency, purposeOf } from "./dependencies.ts";
+import { mustAwaitDependency, writePurposeOf } from "./dependencies.ts";
 
 test.each([
   ["change", "indirect", true, true],
@@ -25,5 +25,5 @@ test.each([
   ["forward", "settling", "failed", "repair"],
   ["forward", false, "deleted", "repair"],
 ] as const)("%s, was down: %s, the child is %s: it is a %s", (direction, wasDown, child, purpose) => {
-  expect(purposeOf(direction, wasDown, child)).toBe(purpose);
+  expect(writePurposeOf(direction, wasDown, child)).toBe(purpose);
 });

@@ -5,11 +5,11 @@ import type { ApplyOrder } from "@slipway/deploy/engine";
 import type { ObjectKey } from "@slipway/objects";
 import { isJob } from "@slipway/objects/facts";
 import { causeOfChild } from "../cause/child-cause.ts";
-import type { Direction, DownReason } from "../cause/pass-cause.ts";
+import type { ChangeDirection, DownReason } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import type { ChildReadiness } from "./child-readiness.ts";
-import { wasDeleted } from "./may-write.ts";
+import { wasChildDeleted } from "./may-write.ts";
 
 /**
  * Why a child is written.
@@ -62,8 +62,8 @@ export function waitsForDependency(change: Change, { plan, readiness, context }:
   const unready = new Set([...allAwaitedBy(key, plan.order)].filter((other) => !readiness.isReady(other)));
   if (unready.size === 0) return false;
   const [live, direct] = [plan.live.get(key), new Set(plan.order.awaits(key))];
-  const state = live ? readinessOf(live).state : wasDeleted(plan.entries.get(key)) ? "deleted" : "new";
-  const purpose = purposeOf(causeOfChild(change, context).direction, context.cause.wasDown, state);
+  const state = live ? readinessOf(live).state : wasChildDeleted(plan.entries.get(key)) ? "deleted" : "new";
+  const purpose = writePurposeOf(causeOfChild(change, context).direction, context.cause.wasDown, state);
   return plan.targets.some(
     (other) =>
       unready.has(other.key) &&
@@ -76,7 +76,7 @@ export function waitsForDependency(change: Change, { plan, readiness, context }:
 }
 
 /** Says why a child is written. A rollback leads from working code to working code, so it keeps the order like any change. */
-export function purposeOf(direction: Direction, wasDown: DownReason, child: ChildState): WritePurpose {
+export function writePurposeOf(direction: ChangeDirection, wasDown: DownReason, child: ChildState): WritePurpose {
   if (direction === "undo") return "undo";
   if (wasDown === "broken") return "fix";
   if (child === "new") return "change";

@@ -1,6 +1,6 @@
 import { describeUngrown, growClaims, isResized, notesOn } from "@slipway/deploy/engine";
 import type { Finding, Findings } from "../../record/findings.ts";
-import { listingWith } from "../cluster/faults.ts";
+import { listWithEitherClient } from "../cluster/faults.ts";
 import { claimRightsAdvice } from "../plan/examine-child.ts";
 import { unwatchedFinding } from "../timing.ts";
 import type { WrittenChildren } from "./write-children.ts";
@@ -9,7 +9,7 @@ import type { WrittenChildren } from "./write-children.ts";
 export async function growVolumes({ plan, live, entries, context }: WrittenChildren): Promise<Findings> {
   const { client, reader, signal } = context;
   const findings: Finding[] = [];
-  const access = { client: { ...client, list: listingWith(reader, client) }, signal, claimRightsAdvice };
+  const access = { client: { ...client, list: listWithEitherClient(reader, client) }, signal, claimRightsAdvice };
   for (const { target, claims, sizeNotes, keptNotes } of plan.changes) {
     const [entry, child] = [entries.get(target.key), target.ref];
     if (entry === undefined) continue;

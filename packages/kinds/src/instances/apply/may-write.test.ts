@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { mayWrite, type WriteFacts } from "./may-write.ts";
+import { type ChildWriteFacts, mayWriteChild } from "./may-write.ts";
 
-const creation: WriteFacts = {
+const creation: ChildWriteFacts = {
   action: "create",
   recorded: undefined,
   waits: false,
@@ -10,7 +10,7 @@ const creation: WriteFacts = {
 };
 const using = (exists: boolean, isRefused: boolean) => ({ deferredUses: [{ exists, isRefused }] });
 
-test.for<[string, Partial<WriteFacts>, boolean]>([
+test.for<[string, Partial<ChildWriteFacts>, boolean]>([
   ["a new child", {}, true],
   ["a change that waits", { action: "change", waits: true }, false],
   ["a new child beside a refused one", { others: "refused" }, true],
@@ -25,5 +25,5 @@ test.for<[string, Partial<WriteFacts>, boolean]>([
   ["a repair whose settings are missing", { recorded: {}, ...using(false, true) }, false],
   ["a repair whose settings are about to change", { recorded: {}, ...using(true, false) }, false],
 ])("%s", ([, facts, expected]) => {
-  expect(mayWrite({ ...creation, ...facts })).toBe(expected);
+  expect(mayWriteChild({ ...creation, ...facts })).toBe(expected);
 });

@@ -3,7 +3,7 @@
 import type { Change } from "@slipway/deploy";
 import type { RecordEntry } from "@slipway/deploy/engine";
 
-export interface WriteFacts {
+export interface ChildWriteFacts {
   readonly action: Change["action"];
   readonly recorded: Pick<RecordEntry, "isComplete"> | undefined;
   /** Whether a hook, a running Job or a child that this one depends on has to finish first. */
@@ -14,9 +14,9 @@ export interface WriteFacts {
   readonly deferredUses: readonly { readonly exists: boolean; readonly isRefused: boolean }[];
 }
 
-export function mayWrite({ action, recorded, waits, others, deferredUses }: WriteFacts): boolean {
+export function mayWriteChild({ action, recorded, waits, others, deferredUses }: ChildWriteFacts): boolean {
   if (waits) return false;
-  const isRepair = action === "create" && wasDeleted(recorded);
+  const isRepair = action === "create" && wasChildDeleted(recorded);
   // While a name is taken, the instance may be a duplicate, so it gets nothing new.
   if (action === "create" && !isRepair && others === "taken") return false;
   if (action === "recreate" && others !== "accepted") return false;
@@ -24,6 +24,6 @@ export function mayWrite({ action, recorded, waits, others, deferredUses }: Writ
 }
 
 /** Whether a child that is absent needs a repair. A Job that has completed is created again only for a new run. */
-export function wasDeleted(recorded: WriteFacts["recorded"]): boolean {
+export function wasChildDeleted(recorded: ChildWriteFacts["recorded"]): boolean {
   return recorded !== undefined && recorded.isComplete !== true;
 }

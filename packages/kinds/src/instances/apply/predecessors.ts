@@ -3,14 +3,14 @@ import { type KubernetesObject, type ObjectKey, objectsAt } from "@slipway/objec
 import { isJob } from "@slipway/objects/facts";
 import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
-import type { Wait } from "../timing.ts";
+import type { ChildWait } from "../timing.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
 
 /** The Jobs that are still running, by the key of the successor that has to wait for them. */
-export type Predecessors = ReadonlyMap<ObjectKey, readonly Wait[]>;
+export type PredecessorJobs = ReadonlyMap<ObjectKey, readonly ChildWait[]>;
 
-export async function findPredecessors(plan: PassPlan, context: PassContext): Promise<Predecessors> {
-  const found = new Map<ObjectKey, readonly Wait[]>();
+export async function findPredecessorJobs(plan: PassPlan, context: PassContext): Promise<PredecessorJobs> {
+  const found = new Map<ObjectKey, readonly ChildWait[]>();
   for (const change of plan.changes.filter(({ target }) => isJob(target.ref))) {
     for (const live of predecessorsOf(change, plan)) {
       const [wait, { key }] = [await waitForPredecessor(live, context), change.target];

@@ -1,7 +1,7 @@
 import { type ChildRecord, withNeeds } from "@slipway/deploy/engine";
 import { builtInScope, type ObjectKey } from "@slipway/objects";
 import { type ChildRecords, toChildRecord } from "../../record/children.ts";
-import { recordDeferred } from "../cause/child-cause.ts";
+import { recordDeferredChange } from "../cause/child-cause.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { recordJobRuns } from "../workloads/job-runs.ts";
 import type { JudgedChildren } from "./await-children.ts";
@@ -27,7 +27,7 @@ export function recordChildren(judged: JudgedChildren, { configs }: TendedWorklo
       after: kinds?.get(key),
       isAwaited: awaited.has(key),
       mayKeepValues: keeping.has(key), // only a change that may keep values has such notes
-      ...(deferred.has(key) && recordDeferred({ target, live: live.get(key) }, context)),
+      ...(deferred.has(key) && recordDeferredChange({ target, live: live.get(key) }, context)),
       ...configs.get(key),
       ...readiness.notesOn(key),
       ...recordJobRuns(target, isPostponed ? undefined : entries.get(key), context),

@@ -4,9 +4,9 @@ import { refOf } from "@slipway/objects/cluster";
 import { hasStatusCode, rollsOut } from "@slipway/objects/facts";
 import type { Finding, Findings } from "../../record/findings.ts";
 import type { PassContext } from "../context.ts";
-import { findFailedPod, mayNeedHealing, unreadyMsOf } from "../workloads/failed-pod.ts";
-import { findOldTemplate } from "../workloads/old-template.ts";
-import { activePodsOf, startingMs } from "../workloads/pods.ts";
+import { findFailedPod, mayNeedPodReplaced, unreadyMsOf } from "../workloads/failed-pod.ts";
+import { findOldTemplatePods } from "../workloads/old-template.ts";
+import { activePodsOf, podStartGraceMs } from "../workloads/pods.ts";
 import { findStalePods } from "../workloads/stale-pods.ts";
 import type { WrittenChildren } from "./write-children.ts";
 
@@ -31,19 +31,19 @@ export async function tendWorkloads({
     const { started, finding } = (await findStalePods(target, live, context)) ?? {};
     configs.set(target.key, { startedConfig: started, followedConfig: plan.followed.get(target.key) });
     const unhealed = readiness.isReady(target.key) ? undefined : await healStatefulSet(workload, context);
-    findings.push(...[finding, findOldTemplate(workload), unhealed].filter((each) => each !== undefined));
+    findings.push(...[finding, findOldTemplatePods(workload), unhealed].filter((each) => each !== undefined));
   }
   return { findings, configs };
 }
 
 async function healStatefulSet(set: KubernetesObject, context: PassContext): Promise<Finding | undefined> {
-  if (!mayNeedHealing(set)) return undefined;
+  if (!mayNeedPodReplaced(set)) return undefined;
   const { client, host, signal } = context;
   const [own, nowMs] = [await activePodsOf(set, context), host.now().getTime()];
   const pod = findFailedPod(set, own, nowMs);
   if (pod === undefined) {
-    const due = findFailedPod(set, own, nowMs + startingMs);
-    return due && { reason: "Unwatched", recheckMs: startingMs - unreadyMsOf(due, nowMs) };
+    const due = findFailedPod(set, own, nowMs + podStartGraceMs);
+    return due && { reason: "Unwatched", recheckMs: podStartGraceMs - unreadyMsOf(due, nowMs) };
   }
   const { name = "", uid, resourceVersion } = pod.metadata;
   try {

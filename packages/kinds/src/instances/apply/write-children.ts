@@ -3,25 +3,25 @@ import { deleteObject, dependentsFirst, updateObject, workAlong } from "@slipway
 import { ApiStatusError, byCodeUnit, type KubernetesObject, type ObjectKey } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { keyOf, metadataPatch } from "@slipway/objects/facts";
-import { controllerManager } from "../../definition/names.ts";
+import { controllerFieldManager } from "../../definition/names.ts";
 import type { LiveObjects } from "../../record/children.ts";
 import { causeOfChild, isByNewCode } from "../cause/child-cause.ts";
 import { markBeforeEdit } from "../cause/pass-cause.ts";
-import { announceDeletion } from "../cluster/announce-data.ts";
-import { creatingOnly } from "../cluster/create-only.ts";
+import { announceDataDeletion } from "../cluster/announce-data.ts";
+import { createOnlyClient } from "../cluster/create-only.ts";
 import { definitionOf } from "../cluster/definition-of.ts";
-import { faultOf, isRetriedSilently } from "../cluster/faults.ts";
-import { confirmUndeleted, sparingOrphan } from "../cluster/spare-orphans.ts";
+import { isRetriedSilently, transientFaultOf } from "../cluster/faults.ts";
+import { confirmInstanceUndeleted, orphanSparingClient } from "../cluster/spare-orphans.ts";
 import { findLostData } from "../consequences/find-data.ts";
-import { noteWritten, type PassContext } from "../context.ts";
-import { type ChildEntry, entryAfter } from "../plan/applied-values.ts";
+import { noteWrittenObject, type PassContext } from "../context.ts";
+import { type ChildEntry, childEntryAfterApply } from "../plan/applied-values.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { readinessRulesOf } from "../render/ready-when.ts";
-import { type ChildProblem, foreignAmong } from "../status/refusals.ts";
+import { type ChildProblem, foreignObjectsAmong } from "../status/refusals.ts";
 import { ChildReadiness } from "./child-readiness.ts";
 import { waitsForDependency } from "./dependencies.ts";
-import { mayWrite, type WriteFacts } from "./may-write.ts";
-import { findPredecessors, type Predecessors } from "./predecessors.ts";
+import { type ChildWriteFacts, mayWriteChild } from "./may-write.ts";
+import { findPredecessorJobs, type PredecessorJobs } from "./predecessors.ts";
 
 /** Whether a child has to wait for a `pre-` hook. It is absent if no such hook is pending. */
 type AwaitsHook = ((child: ObjectKey) => boolean) | undefined;
@@ -31,7 +31,7 @@ export interface WrittenChildren {
   readonly context: PassContext;
   readonly plan: PassPlan;
   readonly awaitsHook: AwaitsHook;
-  readonly predecessors: Predecessors;
+  readonly predecessors: PredecessorJobs;
   readonly readiness: ChildReadiness;
   /** The children, with what this pass has written. */
   readonly live: LiveObjects;
@@ -63,7 +63,7 @@ export async function writeChildren(
   awaitsHook: AwaitsHook,
   context: PassContext,
 ): Promise<WrittenChildren> {
-  const predecessors = await findPredecessors(plan, context);
+  const predecessors = await findPredecessorJobs(plan, context);
   const readiness = new ChildReadiness(context, readinessRulesOf(context.revision.code), plan.dropped);
   const [live, problems] = [new Map(plan.live), [...plan.problems]];
   const given = { context, plan, awaitsHook, predecessors, readiness, live, problems };
@@ -78,7 +78,7 @@ export async function writeChildren(
       const change = byKey.get(key);
       if (change === undefined) return;
       await writeChild(change, writing).catch((error: unknown) => {
-        const isAnswer = ApiStatusError.isApiStatusError(error) || faultOf(error) !== undefined;
+        const isAnswer = ApiStatusError.isApiStatusError(error) || transientFaultOf(error) !== undefined;
         if (!isAnswer || isRetriedSilently(error)) errors.push(error);
         else problems.push({ is: "refused", target: change.target, error });
       });
@@ -91,7 +91,7 @@ export async function writeChildren(
   return writing;
 }
 
-function factsOf(change: Change, writing: Writing): WriteFacts {
+function factsOf(change: Change, writing: Writing): ChildWriteFacts {
   const [{ action }, { key }] = [change, change.target];
   const { plan, awaitsHook, predecessors, problems, deferred } = writing;
   const uses = plan.order.uses(key).filter((other) => deferred.has(other));
@@ -100,7 +100,7 @@ function factsOf(change: Change, writing: Writing): WriteFacts {
     action,
     recorded: plan.entries.get(key),
     waits: awaitsHook?.(key) || predecessors.has(key) || waitsForDependency(change, writing),
-    others: foreignAmong(problems).length > 0 ? "taken" : problems.length > 0 ? "refused" : "accepted",
+    others: foreignObjectsAmong(problems).length > 0 ? "taken" : problems.length > 0 ? "refused" : "accepted",
     deferredUses: uses.map((other) => ({ exists: plan.live.has(other), isRefused: isRefused(other) })),
   };
 }
@@ -111,7 +111,7 @@ async function writeChild(change: Change, writing: Writing): Promise<void> {
   const { parent, kind, client, host, signal } = context;
   const [{ fieldManager: manager }, present, previous] = [parent, plan.live.get(key), plan.entries.get(key)];
   const settle = (live: KubernetesObject): void => {
-    const entry = entryAfter(change, live, previous, manager);
+    const entry = childEntryAfterApply(change, live, previous, manager);
     entries.set(key, entry);
     readiness.judge(change, live, entry);
   };
@@ -122,32 +122,32 @@ async function writeChild(change: Change, writing: Writing): Promise<void> {
     return readiness.excuse(key);
   }
   deferred.add(key);
-  if (change.action === "blocked" || !mayWrite(factsOf(change, writing))) return;
+  if (change.action === "blocked" || !mayWriteChild(factsOf(change, writing))) return;
   // A successor is created by a later pass, which the deletion of its predecessor triggers.
   if (change.action === "recreate") {
-    await confirmUndeleted(parent.object, kind); // an orphan would get no successor
+    await confirmInstanceUndeleted(parent.object, kind); // an orphan would get no successor
     const data = await findLostData(change.live, context.recorded.get(key), kind);
-    await announceDeletion(change.live, data, "it has to be replaced in order to change", parent.object, kind);
+    await announceDataDeletion(change.live, data, "it has to be replaced in order to change", parent.object, kind);
     await deleteObject(client, ref, change.live.metadata.uid, dependentsFirst(change.live), signal);
   }
   if (change.action === "recreate" || (change.action === "create" && change.after !== undefined))
     return void writing.leaving.push(change.target);
   // A missing child may have gone with its instance, whose deletion the cache does not show yet.
-  if (change.action === "create" && context.recorded.has(key)) await confirmUndeleted(parent.object, kind);
+  if (change.action === "create" && context.recorded.has(key)) await confirmInstanceUndeleted(parent.object, kind);
   const changesSpec = change.action === "change" && change.differences.some(({ path }) => /^spec\b/.test(path));
   if (changesSpec)
     await markEdit(change.live, causeOfChild({ ...change, live: present ?? change.live }, context).isTenants, context);
   const written = await (change.action === "create"
-    ? creatingOnly(client, !plan.unread.has(key)).apply(body, { fieldManager: manager, signal })
+    ? createOnlyClient(client, !plan.unread.has(key)).apply(body, { fieldManager: manager, signal })
     : updateObject(withPrecondition(change), {
-        client: sparingOrphan(client, change.live, parent.object, kind),
+        client: orphanSparingClient(client, change.live, parent.object, kind),
         host,
         signal,
         manager,
       }));
   deferred.delete(key);
   writing.live.set(key, written);
-  noteWritten(written, context);
+  noteWrittenObject(written, context);
   settle(written);
 }
 
@@ -163,5 +163,5 @@ async function markEdit(child: KubernetesObject, isTenants: boolean, context: Pa
   const mark = markBeforeEdit(child, isTenants, isByNewCode(keyOf(child), context));
   if (mark === undefined || (await definitionOf(child, state.kinds, options)) === undefined) return;
   const patch = metadataPatch(child, { annotations: { ...child.metadata.annotations, ...mark } });
-  await childClient.patch(refOf(child), patch, { fieldManager: controllerManager, signal });
+  await childClient.patch(refOf(child), patch, { fieldManager: controllerFieldManager, signal });
 }

@@ -7,9 +7,9 @@ import {
   type KubernetesObject,
   type ObjectRef,
 } from "@slipway/objects";
-import { instanceLabel, secretLabel } from "../../definition/names.ts";
-import { uniqueAnnotation } from "../../record/unique-values.ts";
-import { intern, mayContain, pack, packBriefly, unpack } from "./packed-object.ts";
+import { generatedSecretLabel, instanceLabel } from "../../definition/names.ts";
+import { uniqueValuesAnnotation } from "../../record/unique-values.ts";
+import { internText, packedMayContain, packObject, packObjectBriefly, unpackObject } from "./packed-object.ts";
 import { resourceName } from "./resources.ts";
 import { type WatchFailure, watchFailureOf } from "./watch-failure.ts";
 
@@ -24,12 +24,12 @@ function byKindAndName(a: KubernetesObject, b: KubernetesObject): number {
 
 /** A child as the cache holds it, with the id of its instance. */
 export function packChild(object: KubernetesObject): KubernetesObject {
-  return pack(object, idOf(object));
+  return packObject(object, idOf(object));
 }
 
 function idOf({ metadata: { labels } }: KubernetesObject): string | undefined {
-  const id = labels?.[instanceLabel] ?? labels?.[secretLabel];
-  return id && intern(id);
+  const id = labels?.[instanceLabel] ?? labels?.[generatedSecretLabel];
+  return id && internText(id);
 }
 
 function labelledIdOf(packed: KubernetesObject | undefined): string | undefined {
@@ -88,9 +88,10 @@ export class ChildCache {
       store.onStateChange(() => listener.stateChanged());
       store.onChange((packed) => {
         const { namespace = "", name = "", uid } = packed.metadata;
-        const deleted = store.get(namespace, name)?.metadata.uid === uid ? undefined : unpack(packed);
+        const deleted = store.get(namespace, name)?.metadata.uid === uid ? undefined : unpackObject(packed);
         for (const id of this.#index(watched, packed)) listener.changed(id, deleted);
-        if (deleted === undefined && mayContain(packed, uniqueAnnotation)) listener.marked?.(unpack(packed));
+        if (deleted === undefined && packedMayContain(packed, uniqueValuesAnnotation))
+          listener.marked?.(unpackObject(packed));
       });
     }
   }
@@ -117,7 +118,7 @@ export class ChildCache {
    * sorted, because each leader sees them arrive in another order, and all leaders must write the same status.
    */
   of(parent: Parent): readonly KubernetesObject[] {
-    return this.packedOf(parent).map(unpack);
+    return this.packedOf(parent).map(unpackObject);
   }
 
   /** The same objects as {@link of}, with only their names and versions readable. */
@@ -151,13 +152,13 @@ export class ChildCache {
   /** The Secrets with the kind's label in a namespace, whose names begin with `prefix`. */
   secretsIn(namespace: string, prefix: string): readonly KubernetesObject[] {
     const all = this.#stores.get("v1/Secret")?.store.in(namespace) ?? [];
-    return all.filter(({ metadata }) => metadata.name?.startsWith(prefix)).map(unpack);
+    return all.filter(({ metadata }) => metadata.name?.startsWith(prefix)).map(unpackObject);
   }
 
   /** Caches the answer to a write, which the watch reports only later. */
   wrote(object: KubernetesObject): void {
     const watched = this.#stores.get(`${object.apiVersion}/${object.kind}`);
-    const packed = packBriefly(object, idOf(object));
+    const packed = packObjectBriefly(object, idOf(object));
     this.#assumed.get(labelledIdOf(packed) ?? "")?.objects.set(object.metadata.uid, packed);
     watched?.store.wrote(packed);
     if (watched !== undefined) this.#index(watched, object);

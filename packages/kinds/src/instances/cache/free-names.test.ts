@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { FreeNames } from "./free-names.ts";
+import { FreeChildNames } from "./free-names.ts";
 import { InstanceCache, packInstance } from "./instance-cache.ts";
 
 const child = { group: "", version: "v1", kind: "ConfigMap", namespace: "shop", name: "settings" };
@@ -20,7 +20,7 @@ function namespaceWith(fresh: number, ready: number) {
   const instances = Array.from({ length: fresh }, (_, index) => put(`new-${index}`));
   for (let index = 0; index < ready; index++) put(`old-${index}`, [{ type: "Ready", reason: "Ready" }]);
   const options = { childClient: { listMetadata: async () => ({ items: [] }) } };
-  const names = new FreeNames({
+  const names = new FreeChildNames({
     instances: new InstanceCache(store),
     children: { lacks: () => true },
     options,

@@ -1,6 +1,6 @@
 /** When many new instances wait in one namespace, one list for each kind of child replaces the gets that check their names. */
 import type { KubernetesObject, ObjectRef } from "@slipway/objects";
-import { summaryOf } from "./instance-cache.ts";
+import { instanceSummaryOf } from "./instance-cache.ts";
 import type { RunningKind } from "./running-kind.ts";
 
 export type WasNameFree = (ref: ObjectRef) => Promise<boolean>;
@@ -11,7 +11,7 @@ const minimum = { instances: 3, share: 0.05 } as const;
 /** How many listed objects cost about as much as one get. A longer list, as of other people's Secrets, is given up. */
 const itemsPerGet = 70;
 
-export class FreeNames {
+export class FreeChildNames {
   readonly #kind: RunningKind;
   /**
    * The shared check of each new instance, or `undefined` once it has had a pass. The key is its cached state, so that
@@ -43,7 +43,7 @@ export class FreeNames {
 }
 
 function isNew(packed: KubernetesObject): boolean {
-  return summaryOf(packed).reason === "";
+  return instanceSummaryOf(packed).reason === "";
 }
 
 function checkByLists(namespace: string, maxItems: number, { children, options }: RunningKind): WasNameFree {

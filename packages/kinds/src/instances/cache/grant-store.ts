@@ -4,7 +4,6 @@ import type { KubernetesObject, ObjectRef } from "@slipway/objects";
 import { kindsNamespace } from "../../definition/kind-definition.ts";
 import {
   formatGrant,
-  type Grant,
   type Grantee,
   grantNameOf,
   type InstanceName,
@@ -13,6 +12,7 @@ import {
   isSameInstance,
   justGranted,
   parseGrant,
+  type UniqueValueGrant,
 } from "../../record/grant.ts";
 
 interface GrantListener {
@@ -22,7 +22,7 @@ interface GrantListener {
 }
 
 /** Returns the next grantees, or `undefined` to leave them. */
-type Decision = (grant: Grant | undefined) => readonly Grantee[] | undefined;
+type Decision = (grant: UniqueValueGrant | undefined) => readonly Grantee[] | undefined;
 
 const rememberedVacancies = 10_000;
 
@@ -32,7 +32,7 @@ export class GrantStore {
   readonly #objects: InformerStore;
   readonly #listener: GrantListener;
   /** The grants by their values, which are also the keys of the waiters and updates below. */
-  readonly #grants = new Map<string, Grant>();
+  readonly #grants = new Map<string, UniqueValueGrant>();
   readonly #waiters = new Map<string, Map<string, InstanceName>>();
   readonly #updates = new Map<string, Promise<unknown>>();
   /** The values whose last write has failed, and may have been stored all the same. */
@@ -47,11 +47,11 @@ export class GrantStore {
     this.#objects.onChange((object) => isGrant(object) && this.#index(parseGrant(object).value));
   }
 
-  get(value: string): Grant | undefined {
+  get(value: string): UniqueValueGrant | undefined {
     return this.#grants.get(value);
   }
 
-  all(): Iterable<Grant> {
+  all(): Iterable<UniqueValueGrant> {
     return this.#grants.values();
   }
 
@@ -80,8 +80,8 @@ export class GrantStore {
    *
    * @param seen an instance that exists
    */
-  update(value: string, decide: Decision, seen?: InstanceName): Promise<Grant | undefined> {
-    const work = async (): Promise<Grant | undefined> => {
+  update(value: string, decide: Decision, seen?: InstanceName): Promise<UniqueValueGrant | undefined> {
+    const work = async (): Promise<UniqueValueGrant | undefined> => {
       if (this.#doubtful.has(value)) await this.#refresh(value);
       const grant = this.get(value);
       const seenIn = grant?.metadata.uid ?? justGranted;
@@ -96,7 +96,7 @@ export class GrantStore {
   }
 
   /** Leaves a grantee only these children, or takes it out. Does nothing if the grant has changed since it was read. */
-  async revoke({ value }: Grant, grantee: Grantee, children: readonly ObjectRef[] = []): Promise<void> {
+  async revoke({ value }: UniqueValueGrant, grantee: Grantee, children: readonly ObjectRef[] = []): Promise<void> {
     const rest = children.length === 0 ? [] : [{ ...grantee, children }];
     await this.update(value, (grant) =>
       grant?.grantees.includes(grantee)
@@ -165,7 +165,7 @@ export class GrantStore {
   }
 }
 
-function withSeen(grant: Grant | undefined, instance: InstanceName): readonly Grantee[] | undefined {
+function withSeen(grant: UniqueValueGrant | undefined, instance: InstanceName): readonly Grantee[] | undefined {
   const seenIn = grant?.metadata.uid;
   const unseen = grant?.grantees.find((each) => isSameInstance(each, instance) && each.seenIn !== seenIn);
   return unseen && grant?.grantees.map((each) => (each === unseen ? { ...each, seenIn } : each));

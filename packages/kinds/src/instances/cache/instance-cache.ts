@@ -1,9 +1,9 @@
 import type { InformerStore } from "@slipway/controller";
 import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
-import { formatKey, parseKey } from "../../definition/names.ts";
+import { formatKey, parseInstanceKey } from "../../definition/names.ts";
 import { failingConditionsOf } from "../../record/failing-conditions.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "../../release/stored/instance.ts";
-import { pack, packBriefly, unpack } from "./packed-object.ts";
+import { packObject, packObjectBriefly, unpackObject } from "./packed-object.ts";
 import { RevisionIndex } from "./revision-index.ts";
 
 /** What is known about an instance without unpacking it. Whatever looks at all instances uses only this. */
@@ -17,7 +17,7 @@ export type InstanceSummary = Readonly<RolloutInstance> & {
 };
 
 export function packInstance(instance: KubernetesObject): KubernetesObject {
-  return pack(instance, summarize(instance));
+  return packObject(instance, summarize(instance));
 }
 
 function summarize(instance: KubernetesObject): InstanceSummary {
@@ -32,7 +32,7 @@ function summarize(instance: KubernetesObject): InstanceSummary {
   });
 }
 
-export function summaryOf(packed: KubernetesObject): InstanceSummary {
+export function instanceSummaryOf(packed: KubernetesObject): InstanceSummary {
   return packed.summary as InstanceSummary; // as it was packed
 }
 
@@ -45,7 +45,7 @@ export class InstanceCache {
   /** Wraps a store that is empty, has {@link packInstance} as its transform, and takes writes only through {@link wrote}. */
   constructor(store: InformerStore) {
     this.#store = store;
-    store.onChange((packed) => this.#index(summaryOf(packed).key));
+    store.onChange((packed) => this.#index(instanceSummaryOf(packed).key));
   }
 
   get isComplete(): boolean {
@@ -64,16 +64,16 @@ export class InstanceCache {
 
   get(key: string): KubernetesObject | undefined {
     const packed = this.packed(key);
-    return packed && unpack(packed);
+    return packed && unpackObject(packed);
   }
 
   /** The summaries of all instances, or of those among `keys` that exist. */
   summaries(keys?: readonly string[]): readonly InstanceSummary[] {
-    return (keys?.flatMap((key) => this.packed(key) ?? []) ?? this.#store.all()).map(summaryOf);
+    return (keys?.flatMap((key) => this.packed(key) ?? []) ?? this.#store.all()).map(instanceSummaryOf);
   }
 
   packed(key: string): KubernetesObject | undefined {
-    const { namespace, name } = parseKey(key);
+    const { namespace, name } = parseInstanceKey(key);
     return this.packedAt(namespace, name);
   }
 
@@ -88,15 +88,15 @@ export class InstanceCache {
 
   /** Caches the answer to a write, which the watch reports only later. */
   wrote(instance: KubernetesObject): void {
-    this.#store.wrote(packBriefly(instance, summarize(instance)));
+    this.#store.wrote(packObjectBriefly(instance, summarize(instance)));
     this.#index(formatKey(instance.metadata));
   }
 
   /** Files an instance by its readiness and revision. It reads the store again, which ignores a state older than the one it has. */
   #index(key: string): void {
     const packed = this.packed(key);
-    if (packed === undefined || summaryOf(packed).isReady) this.#unready.delete(key);
+    if (packed === undefined || instanceSummaryOf(packed).isReady) this.#unready.delete(key);
     else this.#unready.add(key);
-    this.revisions.set(key, packed && summaryOf(packed).revision);
+    this.revisions.set(key, packed && instanceSummaryOf(packed).revision);
   }
 }

@@ -1,14 +1,14 @@
 import type { Parent } from "@slipway/deploy/engine";
 import type { ApiResource, GroupKind, KubeClient, KubernetesObject } from "@slipway/objects";
 import { hasStatusCode } from "@slipway/objects/facts";
-import { instanceLabel, kindLabel, secretLabel } from "../../definition/names.ts";
+import { generatedSecretLabel, instanceLabel, kindLabel } from "../../definition/names.ts";
 
 /**
  * Lists from the cluster what a `ChildCache` holds for some instances of a kind: their children and generated Secrets.
  *
  * @param onForbidden is told of a resource that may not be listed, which is otherwise an error
  */
-export async function listObjectsOf(
+export async function listObjectsOfInstances(
   parents: readonly Parent[],
   resources: readonly ApiResource[],
   client: KubeClient,
@@ -21,7 +21,7 @@ export async function listObjectsOf(
   const ofKind = `${kindLabel}=${parents[0]?.labels[kindLabel]}`;
   const isAmong = ids.length === 1 ? `=${ids}` : ` in (${ids})`;
   const children = `${ofKind},${instanceLabel}${isAmong}`;
-  const generated = `${ofKind},${secretLabel}${isAmong},!${instanceLabel}`;
+  const generated = `${ofKind},${generatedSecretLabel}${isAmong},!${instanceLabel}`;
   const lists = resources.flatMap(({ group, version, kind, namespaced }) => {
     const selectors = group === "" && kind === "Secret" ? [children, generated] : [children];
     return selectors.map((labelSelector) =>

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { mayContain, pack, packBriefly, unpack } from "./packed-object.ts";
+import { packedMayContain, packObject, packObjectBriefly, unpackObject } from "./packed-object.ts";
 
 const object = (rest: object) => ({ apiVersion: "v1", kind: "Thing", metadata: { name: "a", labels: {} }, ...rest });
 
@@ -10,11 +10,15 @@ test.each([
   ["more cuts than pieces", { spec: Array.from({ length: 50 }, (_, status) => ({ a: 1, status })) }],
   ["a piece too large to share", { data: { a: "x".repeat(2 ** 20) } }],
 ])("an object with %s comes back whole", (_, rest) => {
-  expect(unpack(pack(object(rest), undefined))).toEqual(object(rest));
-  expect(unpack(packBriefly(object(rest), undefined))).toEqual(object(rest));
+  expect(unpackObject(packObject(object(rest), undefined))).toEqual(object(rest));
+  expect(unpackObject(packObjectBriefly(object(rest), undefined))).toEqual(object(rest));
 });
 
 test("a text is found in any piece", () => {
-  const packed = pack(object({ spec: { "slipway/unique": "" }, status: { last: "end" } }), undefined);
-  expect(["slipway/unique", "end", "absent"].map((text) => mayContain(packed, text))).toEqual([true, true, false]);
+  const packed = packObject(object({ spec: { "slipway/unique": "" }, status: { last: "end" } }), undefined);
+  expect(["slipway/unique", "end", "absent"].map((text) => packedMayContain(packed, text))).toEqual([
+    true,
+    true,
+    false,
+  ]);
 });

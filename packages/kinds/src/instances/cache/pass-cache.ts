@@ -2,10 +2,10 @@
 
 import { byCodeUnit, formatJson, type KubernetesObject } from "@slipway/objects";
 import { hashOf } from "../../definition/hash.ts";
-import { recordAnnotation } from "../../record/instance-record.ts";
+import { instanceRecordAnnotation } from "../../record/instance-record.ts";
 import type { VerificationRequest } from "../../record/verifications.ts";
 import { areReadsCurrent, type ReadRecord } from "../../render/read-record.ts";
-import type { KnownState } from "../../render/read-sorts.ts";
+import type { CachedRenderState } from "../../render/read-sorts.ts";
 
 /** What a render depends on, apart from the reads that need no request. */
 export interface RenderInputs {
@@ -58,7 +58,7 @@ export class PassCache {
 function fingerprintOf(inputs: PassInputs): string {
   const { metadata, status = {} } = inputs.instance;
   const { deletionTimestamp = "", finalizers = [], labels = {} } = metadata;
-  const { [recordAnnotation]: _, ...annotations } = metadata.annotations ?? {}; // a skipped pass renews it too
+  const { [instanceRecordAnnotation]: _, ...annotations } = metadata.annotations ?? {}; // a skipped pass renews it too
   const key = keyOf(inputs, inputs.objects);
   return hashOf(
     formatJson([key, labels, annotations, deletionTimestamp, finalizers, inputs.watchFailure ?? "", status]),
@@ -75,7 +75,11 @@ export class RenderCache<Render> {
    * @param generated the instance's generated Secret, if it has one. A pass writes it in the version that the render
    *   has seen.
    */
-  get(inputs: RenderInputs, generated: readonly KubernetesObject[], known: () => KnownState): Render | undefined {
+  get(
+    inputs: RenderInputs,
+    generated: readonly KubernetesObject[],
+    known: () => CachedRenderState,
+  ): Render | undefined {
     const kept = this.#kept;
     return kept?.key === keyOf(inputs, generated) && areReadsCurrent(kept.reads, known()) ? kept.render : undefined;
   }

@@ -1,7 +1,7 @@
 /** Reads the children of an edited instance by themselves, during the seconds that a new leader needs to list all. */
 import { ApiStatusError, type KubernetesObject, memberAt } from "@slipway/objects";
 import { restoredRecordOf } from "../../record/instance-record.ts";
-import { parentOf } from "../../record/parent.ts";
+import { instanceAsParent } from "../../record/parent.ts";
 import type { RunningKind } from "./running-kind.ts";
 
 /**
@@ -9,10 +9,10 @@ import type { RunningKind } from "./running-kind.ts";
  *
  * @returns `undefined` if the instance has to wait for the whole cache
  */
-export async function readAhead(key: string, kind: RunningKind): Promise<Disposable | undefined> {
+export async function preloadChildren(key: string, kind: RunningKind): Promise<Disposable | undefined> {
   const instance = kind.instances.get(key);
   if (instance === undefined || !needsOnlyOwnObjects(instance)) return undefined;
-  const parent = parentOf(instance, kind.name);
+  const parent = instanceAsParent(instance, kind.name);
   try {
     const objects = await kind.listObjectsOf([parent]);
     const isSame = kind.instances.get(key)?.metadata.uid === instance.metadata.uid;

@@ -1,6 +1,6 @@
 import { formatJson, type KubernetesObject, parseJson } from "@slipway/objects";
 import { keyOfQuestion } from "../../guest/protocol.ts";
-import type { Read } from "../../render/read-record.ts";
+import type { RecordedRead } from "../../render/read-record.ts";
 import type { FetchedRead } from "../../render/resolver.ts";
 
 /** The most that is kept of all lists and of one, in characters of JSON. */
@@ -25,12 +25,12 @@ export class RecentLists {
     }
   }
 
-  get(read: Read): FetchedRead | undefined {
+  get(read: RecordedRead): FetchedRead | undefined {
     const text = this.#texts.get(keyOf(read));
     return text === undefined ? undefined : { ...read, objects: parseJson(text) as KubernetesObject[] }; // as it was added
   }
 }
 
-function keyOf({ question, digest }: Read): string {
+function keyOf({ question, digest }: RecordedRead): string {
   return `${keyOfQuestion(question)} ${digest}`;
 }

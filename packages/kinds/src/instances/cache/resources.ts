@@ -18,7 +18,7 @@ export function resourceNameOf(kind: GroupKind, kinds: readonly ApiResource[]): 
 }
 
 /** The served resources among `names`, each in its preferred version. */
-export function servedAmong(
+export function servedResourcesAmong(
   names: readonly string[] | undefined,
   kinds: readonly ApiResource[],
 ): readonly ApiResource[] {

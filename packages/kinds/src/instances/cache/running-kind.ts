@@ -11,22 +11,22 @@ import type {
 import { abortScope } from "@slipway/objects/cluster";
 import { parseStructuralSchema, type StructuralSchema } from "@slipway/objects/schema";
 import { hashOf } from "../../definition/hash.ts";
-import { authorStatusSchema, type ServedInstances, servedBy } from "../../definition/instance-crd.ts";
+import { authorStatusSchema, instancesServedBy, type ServedInstances } from "../../definition/instance-crd.ts";
 import { type KindDefinition, progressDeadlineSecondsOf } from "../../definition/kind-definition.ts";
-import { controllerManager, kindLabel } from "../../definition/names.ts";
+import { controllerFieldManager, kindLabel } from "../../definition/names.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { ChildCache, type ChildListener, packChild } from "./child-cache.ts";
 import type { GrantStore } from "./grant-store.ts";
 import { InstanceCache, packInstance } from "./instance-cache.ts";
-import { listObjectsOf } from "./list-objects.ts";
+import { listObjectsOfInstances } from "./list-objects.ts";
 import { type LookupListener, LookupWatches, type WatchedResource } from "./lookup-watches.ts";
 import { ReadBudget } from "./read-budget.ts";
 import { RecentLists } from "./recent-lists.ts";
-import { resourceName, servedAmong } from "./resources.ts";
+import { resourceName, servedResourcesAmong } from "./resources.ts";
 import { RevisionSpecs } from "./revision-spec.ts";
 import { type WatchFailure, watchFailureOf } from "./watch-failure.ts";
 
-export interface KindOptions {
+export interface RunningKindOptions {
   /** The client that reads and writes instances, and reads pods and events. */
   readonly client: KubeClient;
   /** The client that reads and writes children, and looks objects up. */
@@ -58,16 +58,16 @@ export interface KindState {
 function readResources({ definition: { spec }, kinds }: KindState): readonly WatchedResource[] {
   const fixed = (spec.fixedReads ?? []).filter(({ resource }) => !spec.reads?.includes(resource));
   return [
-    ...servedAmong(spec.reads, kinds),
+    ...servedResourcesAmong(spec.reads, kinds),
     ...fixed.flatMap(({ resource, namespace }) =>
-      servedAmong([resource], kinds).flatMap((each) => (each.namespaced ? { ...each, namespace } : [])),
+      servedResourcesAmong([resource], kinds).flatMap((each) => (each.namespaced ? { ...each, namespace } : [])),
     ),
   ];
 }
 
 /** The watches of one kind. They are made anew when {@link fingerprintOfWatches} changes. */
 export class RunningKind implements AsyncDisposable {
-  readonly options: KindOptions;
+  readonly options: RunningKindOptions;
   readonly served: ServedInstances;
   readonly instances: InstanceCache;
   readonly children: ChildCache;
@@ -79,7 +79,7 @@ export class RunningKind implements AsyncDisposable {
   readonly recentLists: RecentLists;
   /** The uids of the Secrets that pods read. They salt the recorded checksums, so they must not be stored. */
   readonly secretUids: Map<string, readonly string[]> = new Map();
-  /** With `skipsUnreadable`: the refusals that have kept objects out of {@link listObjectsOf}, by `group/Kind`. */
+  /** With `skipsUnreadable`: the refusals that have kept objects out of {@link listObjectsOfInstances}, by `group/Kind`. */
   readonly unlisted: Map<string, unknown> = new Map();
   /** Caches the instances and records their Events, with the controller's own rights. */
   readonly #cluster: CachedClient;
@@ -89,23 +89,23 @@ export class RunningKind implements AsyncDisposable {
   #statusSchema: { readonly crd: KubernetesObject; readonly schema: StructuralSchema | undefined } | undefined;
   state: KindState;
 
-  constructor(state: KindState, options: KindOptions, listener: ChildListener & LookupListener) {
+  constructor(state: KindState, options: RunningKindOptions, listener: ChildListener & LookupListener) {
     const { client, childClient, host } = options;
     const { signal, end } = abortScope(options.signal);
     const [created, read] = options.watches
       ? [[], []]
-      : [servedAmong(state.definition.spec.creates, state.kinds), readResources(state)];
+      : [servedResourcesAmong(state.definition.spec.creates, state.kinds), readResources(state)];
     const labelSelector = `${kindLabel}=${hashOf(state.definition.metadata.name ?? "")}`;
     const selectionOf = (): { labelSelector: string } => ({ labelSelector });
     this.state = state;
     this.options = { ...options, signal };
-    this.served = servedBy(state.crd);
+    this.served = instancesServedBy(state.crd);
     this.specs = new RevisionSpecs(options.renderer);
     this.readBudget = options.shared?.readBudget ?? new ReadBudget();
     this.recentLists = options.shared?.recentLists ?? new RecentLists();
     this.#stop = end;
     // The conditions report a watch that fails, so it needs no line in the log.
-    const quiet = { signal, fieldManager: controllerManager, host: { ...host, logError: () => {} } };
+    const quiet = { signal, fieldManager: controllerFieldManager, host: { ...host, logError: () => {} } };
     const never = options.watches === "nothing" ? new Promise<void>(() => {}) : undefined;
     this.#cluster = new CachedClient({ ...quiet, client, transform: packInstance, after: never });
     this.#instanceStore = this.#cluster.objects(this.served.kind);
@@ -166,7 +166,7 @@ export class RunningKind implements AsyncDisposable {
     reason: string,
     message: string,
   ): Promise<void> {
-    await this.#cluster.recordEvent(about, { type, reason, message, component: controllerManager });
+    await this.#cluster.recordEvent(about, { type, reason, message, component: controllerFieldManager });
   }
 
   /** Reads a child from the cluster instead of the cache. */
@@ -186,11 +186,11 @@ export class RunningKind implements AsyncDisposable {
 
   /** Reads the objects of these instances from the cluster instead of the cache. */
   listObjectsOf(parents: readonly Parent[]): Promise<readonly KubernetesObject[]> {
-    const resources = servedAmong(this.state.definition.spec.creates, this.state.kinds);
+    const resources = servedResourcesAmong(this.state.definition.spec.creates, this.state.kinds);
     const { childClient, signal, skipsUnreadable } = this.options;
     const note = ({ group, kind }: GroupKind, error: unknown): void =>
       void this.unlisted.set(`${group}/${kind}`, error);
-    return listObjectsOf(parents, resources, childClient, signal, skipsUnreadable ? note : undefined);
+    return listObjectsOfInstances(parents, resources, childClient, signal, skipsUnreadable ? note : undefined);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -207,7 +207,7 @@ export class RunningKind implements AsyncDisposable {
 /** A text that differs whenever a kind needs other watches. */
 export function fingerprintOfWatches({ definition: { metadata, spec }, crd, kinds }: KindState): string {
   const resources = [spec.creates, spec.reads, spec.fixedReads?.map(({ resource }) => resource)].map((names) =>
-    servedAmong(names, kinds).map((each) => `${resourceName(each)}/${each.version}`),
+    servedResourcesAmong(names, kinds).map((each) => `${resourceName(each)}/${each.version}`),
   );
-  return JSON.stringify([metadata.uid, crd.metadata.uid, servedBy(crd).kind, resources, spec.fixedReads]);
+  return JSON.stringify([metadata.uid, crd.metadata.uid, instancesServedBy(crd).kind, resources, spec.fixedReads]);
 }

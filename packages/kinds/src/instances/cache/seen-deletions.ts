@@ -1,7 +1,7 @@
 import type { KubernetesObject } from "@slipway/objects";
-import { parentOf } from "../../record/parent.ts";
-import { summaryOf } from "./instance-cache.ts";
-import { unpack } from "./packed-object.ts";
+import { instanceAsParent } from "../../record/parent.ts";
+import { instanceSummaryOf } from "./instance-cache.ts";
+import { unpackObject } from "./packed-object.ts";
 import type { RunningKind } from "./running-kind.ts";
 
 export interface SeenDeletion {
@@ -27,8 +27,8 @@ export class SeenDeletions {
     const isGone = kind.instances.packedAt(namespace, name)?.metadata.uid !== uid;
     const earlier = this.of(key, packed);
     this.#deletions.delete(key);
-    if (!isGone && summaryOf(packed).isActive) return;
-    const instance = unpack(packed);
+    if (!isGone && instanceSummaryOf(packed).isActive) return;
+    const instance = unpackObject(packed);
     const { deletionTimestamp, finalizers = [] } = instance.metadata;
     if (!isGone && deletionTimestamp === undefined) return;
 
@@ -38,7 +38,7 @@ export class SeenDeletions {
     // A pass that is under way reads the earlier object.
     if (!isGone) this.#deletions.set(key, Object.assign(earlier ?? {}, { uid, orphans, examined }));
     if (orphans || !(isGone || isForeground)) return;
-    const objects = kind.children.packedOf(parentOf(instance, kind.name));
+    const objects = kind.children.packedOf(instanceAsParent(instance, kind.name));
     this.#collections.set(key, [...(this.#collections.get(key) ?? []), { instance: packed, objects, examined }]);
   }
 

@@ -1,6 +1,6 @@
 import { keyOf } from "@slipway/objects/facts";
 import { expect, test } from "vitest";
-import { causeOfChild, recordDeferred } from "./child-cause.ts";
+import { causeOfChild, recordDeferredChange } from "./child-cause.ts";
 
 const by = (...changes: string[]) => ({ by: new Set(changes), isWholeRender: true, direction: "forward" });
 
@@ -12,7 +12,7 @@ function pass(cause: object, record = {}, { uid = "1", generation = 1, stores = 
     { cause: cause as never, parent: { object }, revision: { name }, recorded: new Map([[keyOf(body), record]]) },
   ] as const;
 }
-const delayed = recordDeferred(...pass(by("tenant")));
+const delayed = recordDeferredChange(...pass(by("tenant")));
 
 test.for<[string, object, object, boolean]>([
   ["an edit", by("tenant"), {}, true],
@@ -20,9 +20,9 @@ test.for<[string, object, object, boolean]>([
   ["an edit by the parent", by("parent"), {}, false],
   ["a revision", by("revision"), {}, false],
   ["a repair", by(), {}, false],
-  ["a change that was pending before an edit", by("tenant"), recordDeferred(...pass(by("revision"))), false],
+  ["a change that was pending before an edit", by("tenant"), recordDeferredChange(...pass(by("revision"))), false],
   ["a child that an edit brings back", by("tenant"), { prune: "WhenReady" }, false],
-  ["an edit that was put off twice", by(), recordDeferred(...pass(by(), delayed)), true],
+  ["an edit that was put off twice", by(), recordDeferredChange(...pass(by(), delayed)), true],
 ])("%s is the tenant's: $3", ([, cause, record, isTenants]) => {
   expect(causeOfChild(...pass(cause, record)).isTenants).toBe(isTenants);
 });
@@ -35,20 +35,20 @@ test.for([
   ["the revision is another", by("revision"), { name: "b" }],
 ] as const)("a delayed edit is no longer the tenant's once %s", ([, cause, difference]) => {
   expect(causeOfChild(...pass(cause, delayed, difference)).isTenants).toBe(false);
-  const record = recordDeferred(...pass(cause, delayed, difference));
+  const record = recordDeferredChange(...pass(cause, delayed, difference));
   expect([record.sparesData, record.pendingEdit]).toEqual([true, undefined]);
 });
 
 test("only the children that an undo has put off keep its direction", () => {
   const [move, later] = [true, false].map((isMove) => ({ ...by(), direction: "undo", isMove })) as [object, object];
   expect(causeOfChild(...pass(move)).direction).toBe("undo");
-  expect(causeOfChild(...pass(later, recordDeferred(...pass(move)))).direction).toBe("undo");
+  expect(causeOfChild(...pass(later, recordDeferredChange(...pass(move)))).direction).toBe("undo");
   expect(causeOfChild(...pass(later)).direction).toBe("forward");
 });
 
 test("the record of a child that has yet to be created keeps only the direction", () => {
   const [{ target }, facts] = pass({ ...by("revision"), direction: "rollback", isMove: true });
-  expect(recordDeferred({ target }, facts)).toEqual({ awaitsUndo: true });
+  expect(recordDeferredChange({ target }, facts)).toEqual({ awaitsUndo: true });
 });
 
 test.for<[string, object, object, boolean]>([

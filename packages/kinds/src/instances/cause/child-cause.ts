@@ -3,12 +3,12 @@
 import type { ChildRecord } from "@slipway/deploy/engine";
 import { formatJson, type KubernetesObject, type ObjectKey } from "@slipway/objects";
 import { hashOf } from "../../definition/hash.ts";
-import { type Cause, type Direction, isAskedFor, isByTenantAlone } from "./pass-cause.ts";
+import { type ChangeDirection, isByEditOrRevision, isByTenantAlone, type PassCause } from "./pass-cause.ts";
 
 export interface ChildCause {
   /** Whether a tenant's edit alone has asked for the change, which may then delete data. */
   readonly isTenants: boolean;
-  readonly direction: Direction;
+  readonly direction: ChangeDirection;
   /** Whether the change may keep the live values of immutable fields. */
   readonly mayKeepValues: boolean;
 }
@@ -21,7 +21,7 @@ interface ChildChange {
 type Pending = Pick<ChildRecord, "prune" | "sparesData" | "pendingEdit" | "awaitsUndo" | "byNewCode" | "mayKeepValues">;
 
 interface PassFacts {
-  readonly cause: Cause;
+  readonly cause: PassCause;
   readonly parent: { readonly object: KubernetesObject };
   readonly revision: { readonly name: string };
   readonly recorded: ReadonlyMap<ObjectKey, Pending>;
@@ -37,7 +37,7 @@ export function causeOfChild(change: ChildChange, pass: PassFacts): ChildCause {
       !isOthers && (pendingEdit === undefined ? isByTenantAlone(cause) : pendingEdit === digestOfChange(change, pass)),
     direction: cause.isMove || awaitsUndo ? cause.direction : "forward",
     // Version 0.1 stalled on such fields. Applying the rest now would restart pods when the controller is upgraded.
-    mayKeepValues: mayKeepValues === true || isAskedFor(cause) || !cause.wasRefused,
+    mayKeepValues: mayKeepValues === true || isByEditOrRevision(cause) || !cause.wasRefused,
   };
 }
 
@@ -51,7 +51,7 @@ export function isByNewCode(key: ObjectKey, { cause, recorded }: PassFacts): boo
 }
 
 /** Returns what the record keeps of a change that has to wait. Only a child that exists has data or values to keep. */
-export function recordDeferred(change: ChildChange, pass: PassFacts): Pending {
+export function recordDeferredChange(change: ChildChange, pass: PassFacts): Pending {
   const { isTenants, direction, mayKeepValues } = causeOfChild(change, pass);
   const asker = isTenants ? { pendingEdit: digestOfChange(change, pass) } : { sparesData: true };
   const code = isByNewCode(change.target.key, pass) && { byNewCode: true };

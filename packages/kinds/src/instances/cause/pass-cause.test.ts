@@ -1,7 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { emptyHookRecord } from "../../record/hook-record.ts";
-import { formatHooks } from "../../record/stored-hooks.ts";
-import { causeOf, digestOfSettings, isAskedFor, isByCode, isByRevision, isByTenantAlone } from "./pass-cause.ts";
+import { formatStoredHooks } from "../../record/stored-hooks.ts";
+import {
+  digestOfSettings,
+  isByCode,
+  isByEditOrRevision,
+  isByRevision,
+  isByTenantAlone,
+  passCauseOf,
+} from "./pass-cause.ts";
 
 const usual = {
   generation: 2,
@@ -45,7 +52,7 @@ function causeWith(given: Given) {
   const observedGeneration = it.applied;
   const status = {
     revision: it.runs ?? it.from,
-    reconciled: { generation: it.applied, revision: it.from, hooks: formatHooks({ serial: 1, record }, before) },
+    reconciled: { generation: it.applied, revision: it.from, hooks: formatStoredHooks({ serial: 1, record }, before) },
     revisionChange: it.change,
     children: [{ awaitsUndo: it.awaitsUndo }],
     conditions: [
@@ -58,11 +65,11 @@ function causeWith(given: Given) {
     reads: [{ question: { sort: it.read } }],
     changed: it.changed && new Set(it.changed),
   };
-  return causeOf({ ...before, spec: it.spec, status } as never, it.to, rendered as never, definition);
+  return passCauseOf({ ...before, spec: it.spec, status } as never, it.to, rendered as never, definition);
 }
 
 describe("who changes the instance", () => {
-  const predicates = { asked: isAskedFor, revision: isByRevision, alone: isByTenantAlone, code: isByCode };
+  const predicates = { asked: isByEditOrRevision, revision: isByRevision, alone: isByTenantAlone, code: isByCode };
   const first = { applied: undefined, from: "", changed: undefined };
 
   test.for<[Given, string, string]>([

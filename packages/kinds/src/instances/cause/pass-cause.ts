@@ -9,12 +9,12 @@ import { storedHooksOf } from "../../record/stored-hooks.ts";
 import { isBroken } from "../../release/decide/blame.ts";
 import { rolloutInstanceOf } from "../../release/stored/instance.ts";
 import { isUnproven, type RevisionHistory, revisionHistoryOf } from "../../release/stored/revisions.ts";
-import { latestStatusOf } from "../../release/stored/rollout-status.ts";
-import { mayVary } from "../../render/read-record.ts";
-import type { Rendered } from "../render/render-instance.ts";
+import { latestRolloutStatusOf } from "../../release/stored/rollout-status.ts";
+import { mayRenderVary } from "../../render/read-record.ts";
+import type { InstanceRender } from "../render/render-instance.ts";
 import { digestOf } from "./digests.ts";
 
-export interface Cause {
+export interface PassCause {
   /**
    * What differs from the pass that has made the present children. Several things can differ at once.
    * - `tenant`, `parent`: the spec, by a tenant's edit or by the instance above without one.
@@ -27,7 +27,7 @@ export interface Cause {
   /** Whether this is the pass that takes the children from one revision to another. */
   readonly isMove: boolean;
   /** Whether the change leads forward or back. Later passes keep the direction of a move for as long as a child still waits for it. */
-  readonly direction: Direction;
+  readonly direction: ChangeDirection;
   /**
    * Why the instance was not ready before this change, or `false`.
    * - `broken`: an unproven revision has taken the instance down, so the revision that follows is a fix.
@@ -52,7 +52,7 @@ export interface Cause {
  * - `undo`: from an unproven or withdrawn revision to the stable one.
  * - `rollback`: any other, as when older code is published again.
  */
-export type Direction = "forward" | "undo" | "rollback";
+export type ChangeDirection = "forward" | "undo" | "rollback";
 
 export type DownReason = "broken" | "already" | "settling" | false;
 
@@ -81,15 +81,20 @@ export function markBeforeEdit(
     : undefined;
 }
 
-type Render = Pick<Rendered, "extent" | "reads" | "changed">;
+type Render = Pick<InstanceRender, "extent" | "reads" | "changed">;
 
 /**
  * Works out why a pass changes an instance.
  * @param revision the one that has been rendered
  */
-export function causeOf(instance: KubernetesObject, revision: string, rendered: Render, kind: KindDefinition): Cause {
+export function passCauseOf(
+  instance: KubernetesObject,
+  revision: string,
+  rendered: Render,
+  kind: KindDefinition,
+): PassCause {
   const from = appliedRevisionOf(instance);
-  const status = latestStatusOf(kind);
+  const status = latestRolloutStatusOf(kind);
   const history = { ...revisionHistoryOf(kind), interrupted: status.interrupted };
   const isMove = from !== revision && from !== "";
   const isWholeRender = rendered.extent === "whole";
@@ -105,15 +110,15 @@ export function causeOf(instance: KubernetesObject, revision: string, rendered: 
     direction: isMove
       ? directionOf(from, revision, history, status)
       : pendingDirectionOf(instance, revision, history, status),
-    wasDown: downOf(instance, revision, isAskedFor(origin), history),
+    wasDown: downOf(instance, revision, isByEditOrRevision(origin), history),
     wasReady: conditionOf(instance, "Ready")?.status === "True",
     wasRefused: stall?.status === "True" && stall.reason === "ApplyFailed",
-    isScaleOnly: isAskedFor(origin) && isScaled(instance, revision, rendered, kind),
+    isScaleOnly: isByEditOrRevision(origin) && isScaled(instance, revision, rendered, kind),
   };
   return { ...cause, isNewCode: bringsNewCode(instance, revision, cause) };
 }
 
-function bringsNewCode(instance: KubernetesObject, revision: string, cause: Omit<Cause, "isNewCode">): boolean {
+function bringsNewCode(instance: KubernetesObject, revision: string, cause: Omit<PassCause, "isNewCode">): boolean {
   const { by, direction, wasDown, wasReady } = cause;
   if (!isByCode(cause) || direction !== "forward") return false;
   if (!by.has("revision")) {
@@ -125,20 +130,20 @@ function bringsNewCode(instance: KubernetesObject, revision: string, cause: Omit
   return wasDown !== "broken" && revisionChangeOf(instance)?.state !== "WasNotReady";
 }
 
-type Origin = Pick<Cause, "by" | "isFirst" | "isWholeRender">;
+type Origin = Pick<PassCause, "by" | "isFirst" | "isWholeRender">;
 
 /** Whether an edit or a revision is why the render differs. After a restore, what the render reads may not be back yet. */
-export function isAskedFor({ by, isFirst, isWholeRender }: Origin): boolean {
+export function isByEditOrRevision({ by, isFirst, isWholeRender }: Origin): boolean {
   return isWholeRender && (by.has("reads") ? !isFirst && by.size > 1 : by.size > 0);
 }
 
 export function isByRevision(cause: Origin): boolean {
-  return isAskedFor(cause) && cause.by.has("revision");
+  return isByEditOrRevision(cause) && cause.by.has("revision");
 }
 
 /** Whether a tenant's edit is the only cause. Only then may data be deleted, because otherwise the tenant may not have asked for it. */
 export function isByTenantAlone(cause: Origin): boolean {
-  return isAskedFor(cause) && cause.by.has("tenant") && cause.by.size === 1;
+  return isByEditOrRevision(cause) && cause.by.has("tenant") && cause.by.size === 1;
 }
 
 /** Whether the code of this kind, or of the one above, has a part in changing children that exist. */
@@ -153,9 +158,9 @@ export function isByCode({ by, isFirst }: Origin): boolean {
  * - `edit`: a tenant's edit alone.
  * - `other`: anything else, such as a `lookup` with another answer, or an edit together with that.
  */
-export type Asker = "code" | "rollback" | "undo" | "edit" | "other";
+export type ChangeAsker = "code" | "rollback" | "undo" | "edit" | "other";
 
-export function askerOf(cause: Cause): Asker {
+export function changeAskerOf(cause: PassCause): ChangeAsker {
   if (!isByCode(cause)) return isByTenantAlone(cause) ? "edit" : "other";
   return cause.direction === "forward" ? "code" : cause.direction;
 }
@@ -169,7 +174,7 @@ function appliedGenerationOf(instance: KubernetesObject): number {
   return numberAt(instance, "status", "reconciled", "generation") ?? 0;
 }
 
-function changesOf(instance: KubernetesObject, revision: string, { reads, changed }: Render): Cause["by"] {
+function changesOf(instance: KubernetesObject, revision: string, { reads, changed }: Render): PassCause["by"] {
   const { generation = 0, annotations } = instance.metadata;
   const [applied, indirect] = [appliedGenerationOf(instance), Number(annotations?.[indirectAnnotation])];
   const by = new Set<"tenant" | "parent" | "revision" | "reads">();
@@ -177,11 +182,11 @@ function changesOf(instance: KubernetesObject, revision: string, { reads, change
   if (applied < Math.min(indirect, generation) && indirect <= generation + 1) by.add("parent");
   else if (applied !== generation) by.add("tenant");
   if (textAt(instance, "status", "reconciled", "revision") !== revision) by.add("revision");
-  if (changed === undefined ? mayVary(reads) : changed.size > 0) by.add("reads");
+  if (changed === undefined ? mayRenderVary(reads) : changed.size > 0) by.add("reads");
   return by;
 }
 
-function directionOf(from: string, to: string, history: RevisionHistory, status: RolloutStatus): Direction {
+function directionOf(from: string, to: string, history: RevisionHistory, status: RolloutStatus): ChangeDirection {
   const { completed = [], withdrawn = [], stable } = history;
   const position = completed.indexOf(to);
   const isReturn = to === status.revision && status.isReturn === true && !completed.includes(from);
@@ -197,7 +202,7 @@ function pendingDirectionOf(
   revision: string,
   history: RevisionHistory,
   status: RolloutStatus,
-): Direction {
+): ChangeDirection {
   if (!recordedChildren(instance).some(({ awaitsUndo }) => awaitsUndo)) return "forward";
   const isTakenBack = history.withdrawn?.includes(status.revision) || status.isReturn;
   return revision === history.stable && isTakenBack ? "undo" : "rollback";

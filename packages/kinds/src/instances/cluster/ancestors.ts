@@ -2,7 +2,7 @@ import { controllerOf } from "@slipway/controller";
 import type { Parent } from "@slipway/deploy/engine";
 import { groupOf, type KubernetesObject, parseApiVersion, textAt } from "@slipway/objects";
 import { isWantedBy } from "../../record/children.ts";
-import { parentOf } from "../../record/parent.ts";
+import { instanceAsParent } from "../../record/parent.ts";
 import { resourceOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { definitionOf } from "./definition-of.ts";
@@ -40,5 +40,5 @@ async function findOwner(below: KubernetesObject, options: RunningKind["options"
   const { group, version } = resourceOf({ group: groupOf(apiVersion), kind }, kinds) ?? parseApiVersion(apiVersion);
   const namespace = textAt(definition, "spec", "scope") === "Cluster" ? "" : (below.metadata.namespace ?? "");
   const above = await client.get({ group, version, kind, name, namespace }, { signal });
-  return above?.metadata.uid === owner.uid ? parentOf(above, definition.metadata.name ?? "") : undefined;
+  return above?.metadata.uid === owner.uid ? instanceAsParent(above, definition.metadata.name ?? "") : undefined;
 }

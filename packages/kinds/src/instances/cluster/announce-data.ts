@@ -11,7 +11,7 @@ import type { RunningKind } from "../cache/running-kind.ts";
  *
  * @param why continues "because"
  */
-export async function announceDeletion(
+export async function announceDataDeletion(
   child: KubernetesObject,
   data: FoundData | undefined,
   why: string,

@@ -1,6 +1,6 @@
 import { ApiStatusError } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { creatingOnly } from "./create-only.ts";
+import { createOnlyClient } from "./create-only.ts";
 
 const forbidden = "failed expression: !has(object.metadata.resourceVersion)";
 
@@ -18,7 +18,7 @@ test.each([
     if (refusal && metadata.resourceVersion) throw new ApiStatusError(refusal as never);
   };
   const object = { apiVersion, kind: "Service", metadata: { name: "a" } };
-  const isApplied = await creatingOnly({ apply } as never, wasJustRead)
+  const isApplied = await createOnlyClient({ apply } as never, wasJustRead)
     .apply(object, { fieldManager: "test" })
     .then(
       () => true,

@@ -4,7 +4,7 @@ import { ApiStatusError, builtInScope, type GroupKind, type KubeClient } from "@
 import { refOf } from "@slipway/objects/cluster";
 import { hasStatusCode } from "@slipway/objects/facts";
 
-/** Whether {@link creatingOnly} works for a kind. Only kube-apiserver's own storage is known to honour its precondition. */
+/** Whether {@link createOnlyClient} works for a kind. Only kube-apiserver's own storage is known to honour its precondition. */
 export function canCreateOnly(ref: GroupKind): boolean {
   return builtInScope(ref) !== undefined;
 }
@@ -16,7 +16,7 @@ export function canCreateOnly(ref: GroupKind): boolean {
  * @param wasJustRead whether the name was free a moment ago, so that the apply may do without the version if that is refused
  * @see https://github.com/kubernetes/kubernetes/issues/106745
  */
-export function creatingOnly(client: KubeClient, wasJustRead: boolean): KubeClient {
+export function createOnlyClient(client: KubeClient, wasJustRead: boolean): KubeClient {
   return {
     ...client,
     async apply(object, options) {

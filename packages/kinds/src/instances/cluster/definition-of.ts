@@ -2,13 +2,13 @@ import { type ApiResource, builtInScope, type KubernetesObject } from "@slipway/
 import { refOf } from "@slipway/objects/cluster";
 import { kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { resourceNameOf } from "../cache/resources.ts";
-import type { KindOptions } from "../cache/running-kind.ts";
+import type { RunningKindOptions } from "../cache/running-kind.ts";
 
 /** The definition of the kind that `object` is an instance of, if it is one. */
 export async function definitionOf(
   object: KubernetesObject,
   kinds: readonly ApiResource[],
-  { client, signal }: KindOptions,
+  { client, signal }: RunningKindOptions,
 ): Promise<KubernetesObject | undefined> {
   const ref = refOf(object);
   const name = builtInScope(ref) === undefined ? resourceNameOf(ref, kinds) : "";

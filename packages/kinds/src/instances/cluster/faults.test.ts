@@ -1,6 +1,6 @@
 import { ApiStatusError } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { type Fault, faultOf, isRetriedSilently, quotaOf } from "./faults.ts";
+import { exceededQuotaOf, isRetriedSilently, type TransientFault, transientFaultOf } from "./faults.ts";
 
 const answer = (code: number, message = "") => new ApiStatusError({ status: "Failure", code, message } as never);
 const denial = 'admission webhook "policy.example" denied the request: no';
@@ -9,7 +9,7 @@ const full = answer(
   "exceeded quota: a, requested: services=1, used: pods=2,services=1k, limited: pods=5,services=1k",
 );
 
-test.for<[string, unknown, Fault | undefined]>([
+test.for<[string, unknown, TransientFault | undefined]>([
   ["an unavailable server", answer(503), "outage"],
   ["an absent webhook", answer(500, 'failed calling webhook "policy.example": connection refused'), "outage"],
   ["a timeout", answer(408), "outage"],
@@ -25,7 +25,7 @@ test.for<[string, unknown, Fault | undefined]>([
   ["an invalid object", answer(422), undefined],
   ["a bug", new TypeError("x is not a function"), undefined],
 ])("the fault of %s", ([, error, fault]) => {
-  expect(faultOf(error)).toBe(fault);
+  expect(transientFaultOf(error)).toBe(fault);
 });
 
 test.for([
@@ -38,7 +38,7 @@ test.for([
 });
 
 test("the amounts of a full quota are read from its message", () => {
-  const { used, limits } = quotaOf(full);
+  const { used, limits } = exceededQuotaOf(full);
   expect([used, limits].map((each) => Object.fromEntries(each))).toEqual([
     { pods: 2, services: 1000 },
     { pods: 5, services: 1000 },

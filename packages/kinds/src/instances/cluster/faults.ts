@@ -10,7 +10,7 @@ import { exceedsQuota, hasStatusCode, isDenial } from "@slipway/objects/facts";
  * - `authorization`: a right is missing, as all are for a moment on a server that has just started.
  * - `quota`: a ResourceQuota is full. It counts a deleted object for a moment longer.
  */
-export type Fault = "outage" | "authorization" | "quota";
+export type TransientFault = "outage" | "authorization" | "quota";
 
 /**
  * The messages with which admission answers 403 while its caches lag. The plugin that guards owner references learns of
@@ -18,7 +18,7 @@ export type Fault = "outage" | "authorization" | "quota";
  */
 const admissionLags = /not yet ready to handle request|status unknown for quota|cannot find RESTMapping/;
 
-export function faultOf(error: unknown): Fault | undefined {
+export function transientFaultOf(error: unknown): TransientFault | undefined {
   if (exceedsQuota(error)) return "quota";
   if (!ApiStatusError.isApiStatusError(error)) return judge(error) === "retry" ? "outage" : undefined;
   if (isDenial(error)) return undefined;
@@ -34,13 +34,13 @@ export function isRetriedSilently(error: unknown): boolean {
 }
 
 /** Whether admission, validation or a missing right has refused a write. */
-export function isRefusal(error: unknown): error is ApiStatusError {
-  return hasStatusCode(error, 400, 403, 422) && faultOf(error) !== "outage";
+export function isWriteRefusal(error: unknown): error is ApiStatusError {
+  return hasStatusCode(error, 400, 403, 422) && transientFaultOf(error) !== "outage";
 }
 
 /** For `catch`: ignores a refusal, and rejects with any other error. */
 export function unlessRefused(error: unknown): undefined {
-  if (!isRefusal(error)) throw error;
+  if (!isWriteRefusal(error)) throw error;
 }
 
 /** For `catch`: answers a missing right with `fallback`, and rejects with any other error. */
@@ -49,12 +49,12 @@ export function ifForbidden<Result>(fallback: () => Result | Promise<Result>): (
 }
 
 /** Lists Events, autoscalers or claims. Either client may be the one with the right. */
-export function listingWith(reader: Reader, client: KubeClient): KubeClient["list"] {
+export function listWithEitherClient(reader: Reader, client: KubeClient): KubeClient["list"] {
   return (kind, options) => reader.list(kind, options).catch(ifForbidden(() => client.list(kind, options)));
 }
 
 /** The amounts of the quota that has refused a write, by counter. Kubernetes has them only in its message. */
-export function quotaOf(error: unknown): Readonly<Record<"used" | "limits", ReadonlyMap<string, number>>> {
+export function exceededQuotaOf(error: unknown): Readonly<Record<"used" | "limits", ReadonlyMap<string, number>>> {
   const message = ApiStatusError.isApiStatusError(error) ? error.message : "";
   const [, used = "", limited = ""] = /exceeded quota: .*, used: (\S+), limited: (\S+)$/.exec(message) ?? [];
   return { used: amountsOf(used), limits: amountsOf(limited) };

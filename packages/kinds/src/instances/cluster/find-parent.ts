@@ -5,10 +5,10 @@ import { hashOf } from "../../definition/hash.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { formatKey, instanceLabel, kindLabel } from "../../definition/names.ts";
 import { isWantedBy } from "../../record/children.ts";
-import { instanceIdOf, parentOf } from "../../record/parent.ts";
-import type { KindOptions } from "../cache/running-kind.ts";
+import { instanceAsParent, instanceIdOf } from "../../record/parent.ts";
+import type { RunningKindOptions } from "../cache/running-kind.ts";
 
-type Access = Pick<KindOptions, "client" | "signal">;
+type Access = Pick<RunningKindOptions, "client" | "signal">;
 
 /** Names the other instance that has an object as its child. */
 export async function describeOtherParent(
@@ -38,7 +38,7 @@ export async function findParent(object: KubernetesObject, options: Access): Pro
       isNamed(each) || isWantedBy(each, object) ? each : { apiVersion: each.apiVersion, kind, metadata: {} };
     const { items } = await client.list({ group, version, kind }, { namespace, signal, reduce });
     const found = items.find((each) => isWantedBy(each, object)) ?? items.find(isNamed);
-    return found && parentOf(found, name);
+    return found && instanceAsParent(found, name);
   }
   return undefined;
 }

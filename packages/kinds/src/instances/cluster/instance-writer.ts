@@ -1,7 +1,7 @@
 import { ApiStatusError, failure, type JsonValue, jsonEquals, type KubernetesObject, textsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { metadataPatch } from "@slipway/objects/facts";
-import { controllerManager } from "../../definition/names.ts";
+import { controllerFieldManager } from "../../definition/names.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 
 type Changes = Readonly<Record<string, string | undefined>>;
@@ -52,7 +52,10 @@ export class InstanceWriter {
   async #write(fields: Readonly<Record<string, JsonValue>>): Promise<KubernetesObject> {
     const { client, signal } = this.#kind.options;
     const operations = metadataPatch(this.#instance, fields);
-    this.#instance = await client.patch(refOf(this.#instance), operations, { fieldManager: controllerManager, signal });
+    this.#instance = await client.patch(refOf(this.#instance), operations, {
+      fieldManager: controllerFieldManager,
+      signal,
+    });
     return this.#instance;
   }
 }
@@ -64,7 +67,7 @@ export async function isInstanceOutdated(instance: KubernetesObject, { options }
 }
 
 /** Rejects with a conflict if the instance has changed since it was read, so that its records or its render may be outdated. */
-export async function confirmInstance({ instance }: InstanceWriter, kind: RunningKind): Promise<void> {
+export async function confirmInstanceCurrent({ instance }: InstanceWriter, kind: RunningKind): Promise<void> {
   if (!(await isInstanceOutdated(instance, kind))) return;
   throw new ApiStatusError(failure("Conflict", "the instance has changed since it was read"));
 }

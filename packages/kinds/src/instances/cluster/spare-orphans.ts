@@ -18,13 +18,13 @@ export async function isInstanceDeleted(instance: KubernetesObject, { options }:
 }
 
 /** Rejects with a conflict if the instance was deleted after the pass read it. */
-export async function confirmUndeleted(instance: KubernetesObject, kind: RunningKind): Promise<void> {
+export async function confirmInstanceUndeleted(instance: KubernetesObject, kind: RunningKind): Promise<void> {
   if (instance.metadata.deletionTimestamp === undefined && (await isInstanceDeleted(instance, kind)))
     throw new ApiStatusError(failure("Conflict", "the instance has been deleted since it was read"));
 }
 
 /** A client whose apply of this child fails with a conflict if the child is an orphan, or has become one since it was read. */
-export function sparingOrphan(
+export function orphanSparingClient(
   client: KubeClient,
   child: KubernetesObject,
   instance: KubernetesObject,
@@ -35,7 +35,7 @@ export function sparingOrphan(
     async apply(body, options) {
       if (!isOwnedBy(instance, body)) return client.apply(body, options);
       for (let [live, tries] = [child, 0]; ; tries++) {
-        if (!isOwnedBy(instance, live)) await confirmUndeleted(instance, kind);
+        if (!isOwnedBy(instance, live)) await confirmInstanceUndeleted(instance, kind);
         if (tries === conditionalTries) return client.apply(body, options);
         const { uid, resourceVersion } = live.metadata;
         try {

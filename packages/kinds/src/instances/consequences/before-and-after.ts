@@ -9,7 +9,7 @@ import { isForeignTo, isManagedBy } from "../../record/owners.ts";
 import type { PassContext } from "../context.ts";
 import type { PreparedPass } from "../targets.ts";
 
-export interface BeforeAndAfter extends Pick<Comparison, "before" | "after"> {
+export interface ChildrenBeforeAndAfter extends Pick<Comparison, "before" | "after"> {
   /** The wanted mounts of claims that nothing mounts yet. */
   readonly gained: readonly Mount[];
 }
@@ -54,7 +54,7 @@ export function withChildrenAfter(
   { targets, hooks }: PreparedPass,
   changes: readonly Change[],
   { cause, checksCreations, preview }: PassContext,
-): BeforeAndAfter {
+): ChildrenBeforeAndAfter {
   const live = new Map(before.map((each) => [keyOf(each), each]));
   const unchanged = new Set(changes.flatMap(({ action, target }) => (action === "unchanged" ? target.key : [])));
   const wanted = [...targets, ...hooks].map(({ key, body }) => (unchanged.has(key) && live.get(key)) || body);

@@ -4,11 +4,15 @@ import { formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway
 import { keyOf } from "@slipway/objects/facts";
 import { dataPathAnnotation, matchName, unmountAnnotation } from "../../record/name-patterns.ts";
 import { claimKind } from "../cache/resources.ts";
-import { listingWith } from "../cluster/faults.ts";
+import { listWithEitherClient } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 
 /** Whether one of the objects has the annotation that allows unmounting this claim. */
-export function mayUnmount(claim: ObjectRef, objects: readonly KubernetesObject[], { parent }: PassContext): boolean {
+export function allowsUnmounting(
+  claim: ObjectRef,
+  objects: readonly KubernetesObject[],
+  { parent }: PassContext,
+): boolean {
   return objects.some((each) =>
     each.metadata.annotations?.[unmountAnnotation]
       ?.split(",")
@@ -24,7 +28,7 @@ export function mayUnmount(claim: ObjectRef, objects: readonly KubernetesObject[
  * Whether one of the objects allows pointing a data variable at this path. A `*` would consent to every later move too,
  * so it is no pattern here.
  */
-export function mayPointAt(path: string, objects: readonly KubernetesObject[], { parent }: PassContext): boolean {
+export function allowsDataPath(path: string, objects: readonly KubernetesObject[], { parent }: PassContext): boolean {
   const named = objects
     .flatMap(({ metadata }) => metadata.annotations?.[dataPathAnnotation]?.split(",") ?? [])
     .map((each) => each.trim().replaceAll("{name}", parent.object.metadata.name ?? ""));
@@ -33,9 +37,9 @@ export function mayPointAt(path: string, objects: readonly KubernetesObject[], {
 }
 
 /** Lists pods and claims for a comparison. Claims bypass the pass's reader, which may answer from before one was bound. */
-export function listerOf({ kind, client, reader, signal }: PassContext): ListIn {
+export function podAndClaimListerOf({ kind, client, reader, signal }: PassContext): ListIn {
   return async (listed, namespace) => {
-    const list = listingWith(listed.kind === claimKind.kind ? kind.options.client : reader, client);
+    const list = listWithEitherClient(listed.kind === claimKind.kind ? kind.options.client : reader, client);
     return (await list(listed, { namespace, signal })).items;
   };
 }

@@ -3,7 +3,7 @@ import { findUnmounted, type Mount, mountsOf, readClaims } from "@slipway/deploy
 import { formatObjectKey, type KubernetesObject, type ObjectKey, objectsAt, textAt, textsAt } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
 import type { PassContext } from "../context.ts";
-import { listerOf, mayUnmount } from "./claims.ts";
+import { allowsUnmounting, podAndClaimListerOf } from "./claims.ts";
 
 export interface PassedClaims {
   /** Whether each claim that the dropped workload mounts goes to a wanted workload, or is one that the author leaves behind. */
@@ -34,8 +34,8 @@ export async function findPassedClaims(
   );
   const unmounted = findUnmounted([live], wanted, context.parent.fieldManager);
   const ofTemplates = unmounted.flatMap(({ claim, isFromTemplate }) => (isFromTemplate ? claim : []));
-  const claims = await readClaims(ofTemplates, listerOf(context));
+  const claims = await readClaims(ofTemplates, podAndClaimListerOf(context));
   const mayBeLeft = ({ claim }: Mount): boolean =>
-    mayUnmount(claim, wanted.concat(claims.get(formatObjectKey(claim)) ?? []), context);
+    allowsUnmounting(claim, wanted.concat(claims.get(formatObjectKey(claim)) ?? []), context);
   return { hasPassedClaims: mountsAll && unmounted.every(mayBeLeft), heir: heir && keyOf(heir) };
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { verdicts } from "./verdicts.ts";
+import { consequenceVerdicts } from "./verdicts.ts";
 
 test("the manual has the table that the controller decides by", () => {
   const page = readFileSync(new URL("../../../../../docs/reference/instances.md", import.meta.url), "utf8");
@@ -9,5 +9,5 @@ test("the manual has the table that the controller decides by", () => {
     reason,
     { code, rollback, undo, edit, other },
   ]);
-  expect(Object.fromEntries(table)).toEqual(verdicts);
+  expect(Object.fromEntries(table)).toEqual(consequenceVerdicts);
 });

@@ -1,16 +1,16 @@
 /** Says for each cause of a change which consequences are refused, and which are only said. */
 import type { Consequence } from "@slipway/deploy/engine";
-import type { Asker } from "../cause/pass-cause.ts";
+import type { ChangeAsker } from "../cause/pass-cause.ts";
 
 /**
  * What becomes of a change that has a consequence. With `said`, it is made, and the plan warns.
  * - `refused`: the check before a rollout rejects the revision.
  * - `withheld`: the rest of the change is made, and what holds the data stays.
  */
-export type CostVerdict = "refused" | "withheld" | "said";
+export type ConsequenceVerdict = "refused" | "withheld" | "said";
 
 /** A consequence, and what becomes of it. */
-export type Cost = Consequence & { readonly verdict: CostVerdict };
+export type JudgedConsequence = Consequence & { readonly verdict: ConsequenceVerdict };
 
 const mounts = { code: "refused", rollback: "refused", undo: "refused", edit: "said", other: "said" } as const;
 const forCode = { code: "refused", rollback: "refused", undo: "said", edit: "said", other: "said" } as const;
@@ -19,7 +19,9 @@ const forCode = { code: "refused", rollback: "refused", undo: "said", edit: "sai
  * The verdict on each consequence, by who asks for the change. Consent turns any verdict into `said`, and a consequence
  * without a row is always only said.
  */
-export const verdicts: Partial<Record<Consequence["reason"], Readonly<Record<Asker, CostVerdict>>>> = {
+export const consequenceVerdicts: Partial<
+  Record<Consequence["reason"], Readonly<Record<ChangeAsker, ConsequenceVerdict>>>
+> = {
   ClaimUnmounted: mounts,
   ClaimCovered: mounts,
   DataDeleted: { code: "refused", rollback: "refused", undo: "withheld", edit: "said", other: "withheld" },
@@ -29,6 +31,6 @@ export const verdicts: Partial<Record<Consequence["reason"], Readonly<Record<Ask
   ServiceCutOff: forCode,
 };
 
-export function verdictOf(reason: Consequence["reason"], asker: Asker): CostVerdict {
-  return verdicts[reason]?.[asker] ?? "said";
+export function consequenceVerdictOf(reason: Consequence["reason"], asker: ChangeAsker): ConsequenceVerdict {
+  return consequenceVerdicts[reason]?.[asker] ?? "said";
 }

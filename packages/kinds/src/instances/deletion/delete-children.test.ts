@@ -1,8 +1,8 @@
 import { controllerRef } from "@slipway/controller";
 import type { KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { parentOf } from "../../record/parent.ts";
-import { nextToDelete } from "./delete-children.ts";
+import { instanceAsParent } from "../../record/parent.ts";
+import { nextChildrenToDelete } from "./delete-children.ts";
 
 const entry = { apiVersion: "v1", operation: "Update" };
 const type = { apiVersion: "v1", kind: "Pod" };
@@ -13,7 +13,7 @@ const children = Object.entries({ db: 0, nested: 0, web: 1 }).map(([name, order]
   order,
 }));
 const metadata = { namespace: "a", name: "shop", uid: "app" };
-const parent = parentOf(
+const parent = instanceAsParent(
   { apiVersion: "acme.example/v1", kind: "App", metadata, status: { children } },
   "apps.acme.example",
 );
@@ -37,5 +37,5 @@ test.for<[string, KubernetesObject[], string[]]>([
   ["a kept one stays", [child("wide", { ...beyond, annotations: { "helm.sh/resource-policy": "keep" } })], []],
   ["somebody else's stays", [child("wide", { ...beyond, managedFields: [] })], []],
 ])("%s", ([, objects, names]) => {
-  expect(nextToDelete(objects, parent).map((each) => each.metadata.name)).toEqual(names);
+  expect(nextChildrenToDelete(objects, parent).map((each) => each.metadata.name)).toEqual(names);
 });

@@ -8,7 +8,7 @@ import { hookRunOf } from "../../record/hook-run.ts";
 import { isManagedBy } from "../../record/owners.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import { dependentIdOf } from "../prune/prune-order.ts";
-import { announceFinalized } from "./deleted-data.ts";
+import { announceFinalizedChild } from "./deleted-data.ts";
 
 /** Whether an object goes with a namespaced instance that cannot be its owner, so that Kubernetes does not collect it. */
 export function isClusterChild(live: KubernetesObject, parent: Parent): boolean {
@@ -16,7 +16,10 @@ export function isClusterChild(live: KubernetesObject, parent: Parent): boolean 
 }
 
 /** The objects to delete now: those that wait for others go first. None is left once Kubernetes can do the rest. */
-export function nextToDelete(objects: readonly KubernetesObject[], parent: Parent): readonly KubernetesObject[] {
+export function nextChildrenToDelete(
+  objects: readonly KubernetesObject[],
+  parent: Parent,
+): readonly KubernetesObject[] {
   const records = indexChildren(recordedChildren(parent.object));
   const dependents = new Set([...records.values()].flatMap(({ neededBy = [] }) => neededBy));
   const ranks = objects.map((live) => {
@@ -37,12 +40,12 @@ export function nextToDelete(objects: readonly KubernetesObject[], parent: Paren
 /** Takes one step in deleting these objects of a deleted instance, and returns what that waits for. */
 export async function deleteChildren(objects: readonly KubernetesObject[], pass: InstancePass): Promise<Findings> {
   const { childClient, signal } = pass.kind.options;
-  const going = nextToDelete(objects, pass.parent);
+  const going = nextChildrenToDelete(objects, pass.parent);
   for (const ref of going.filter(({ metadata }) => !metadata.deletionTimestamp).map(refOf)) {
     // The cache may not show yet that the garbage collector has orphaned it.
     const live = await childClient.get(ref, { signal });
     if (live === undefined || !(isOwnedBy(pass.instance, live) || isClusterChild(live, pass.parent))) continue;
-    await announceFinalized(live, pass);
+    await announceFinalizedChild(live, pass);
     await deleteObject(childClient, ref, live.metadata.uid, dependentsFirst(live), signal);
   }
   return going.map(findingOfDeletion);

@@ -14,24 +14,24 @@ import type { SecretValues } from "@slipway/objects/secrets";
 import { formatKey } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import type { Finding } from "../../record/findings.ts";
-import { faultOf, isRetriedSilently } from "../cluster/faults.ts";
+import { isRetriedSilently, transientFaultOf } from "../cluster/faults.ts";
 import type { InstanceWriter } from "../cluster/instance-writer.ts";
 import { writeStatus } from "../conditions.ts";
-import { createContext, type PassContext } from "../context.ts";
+import { createPassContext, type PassContext } from "../context.ts";
 import type { DueHook } from "../hooks/hook-ids.ts";
 import { HookRunner } from "../hooks/hook-runner.ts";
-import { findingOfHook, InstanceHooks, requestCommand } from "../hooks/instance-hooks.ts";
+import { findingOfHook, hookRequestCommand, InstanceHooks } from "../hooks/instance-hooks.ts";
 import { type DeleteHooks, planDeleteHooks } from "../hooks/plan-hooks.ts";
 import type { InstancePass } from "../instance-pass.ts";
-import { slotForHooks } from "../job-slot.ts";
+import { jobSlotForHooks } from "../job-slot.ts";
 import { renderInstance } from "../render/render-instance.ts";
 import { dropFormerSecret, findFormerSecret, inheritSecret } from "../restore/former-secret.ts";
-import { saveSecret } from "../secrets/generated-secret.ts";
-import { diagnosisMs } from "../timing.ts";
+import { saveGeneratedSecret } from "../secrets/generated-secret.ts";
+import { diagnoseAfterMs } from "../timing.ts";
 import { isStuckJob } from "../workloads/running-jobs.ts";
 import { deleteChildren } from "./delete-children.ts";
 import { type DeletionMode, missingChildren } from "./deletion-mode.ts";
-import { observedAmong, saveLastSeen, withLastSeen } from "./last-seen.ts";
+import { observedChildrenAmong, saveLastSeenChildren, withLastSeenChildren } from "./last-seen.ts";
 import { warnOfDeletion } from "./warn-of-deletion.ts";
 
 /** How far a deletion has got: `done` if nothing is owed any more, `again` if a write causes another pass, or else what it waits for. */
@@ -103,9 +103,9 @@ export class DeletionHooks {
       if (this.#store.request === "skip") return this.skip("a user has asked for that");
       if (await this.#takeStable(objects)) return "again";
       const facts = { events: this.#owed.join(" and "), message: hooks.replace(/\.$/, "") };
-      return [{ reason: "DeleteHooksNotRendered", ...facts, skip: requestCommand("skip", instance) }];
+      return [{ reason: "DeleteHooksNotRendered", ...facts, skip: hookRequestCommand("skip", instance) }];
     }
-    await saveSecret(this.#pass.parent, hooks.context.rendered.secret, hooks.context.rendered.generated, kind);
+    await saveGeneratedSecret(this.#pass.parent, hooks.context.rendered.secret, hooks.context.rendered.generated, kind);
     return this.#store.record.deletion === undefined ? this.#before(hooks) : this.#after(hooks);
   }
 
@@ -115,11 +115,15 @@ export class DeletionHooks {
     const former = findFormerSecret(parent, kind);
     if (former === undefined) return undefined;
     try {
-      await saveSecret(parent, await inheritSecret(parent, kind), {}, kind);
+      await saveGeneratedSecret(parent, await inheritSecret(parent, kind), {}, kind);
       await dropFormerSecret(parent, former, kind);
       return undefined;
     } catch (error) {
-      if (!ApiStatusError.isApiStatusError(error) || isRetriedSilently(error) || faultOf(error) === "authorization")
+      if (
+        !ApiStatusError.isApiStatusError(error) ||
+        isRetriedSilently(error) ||
+        transientFaultOf(error) === "authorization"
+      )
         throw error;
       return error.message;
     }
@@ -159,7 +163,7 @@ export class DeletionHooks {
     const step = isEmpty ? "done" : await this.#run(hooks.pre, hooks);
     if (step !== "done") return step;
     if (hooks.post.length === 0) return this.end();
-    if (await saveLastSeen(hooks.context)) return "again";
+    if (await saveLastSeenChildren(hooks.context)) return "again";
     await this.#store.save({ deletion: "children", onDelete: ["post-delete"] });
     return "again";
   }
@@ -171,7 +175,7 @@ export class DeletionHooks {
       return this.skip(childrenGone);
     }
     if (post.length === 0) return this.skip("render no longer makes them");
-    const observed = observedAmong(objects, context.rendered.reads).filter(isSecret).map(keyOf);
+    const observed = observedChildrenAmong(objects, context.rendered.reads).filter(isSecret).map(keyOf);
     const spared = new Set([...named, ...observed, ...post.map(({ target }) => target.key)]);
     const unneeded = objects.filter((each) => !spared.has(keyOf(each)));
     const going = await deleteChildren(unneeded, this.#pass);
@@ -181,7 +185,7 @@ export class DeletionHooks {
 
   async #run(hooks: readonly DueHook[], { context, objects }: RenderedHooks): Promise<DeletionProgress> {
     const { instance } = this.#pass;
-    const runner = new HookRunner(this.#store, slotForHooks(context), context);
+    const runner = new HookRunner(this.#store, jobSlotForHooks(context), context);
     const [next] = runner.pending(hooks);
     const wait = await runner.advance(hooks, () => true);
     await runner.tidy(hooks);
@@ -189,7 +193,7 @@ export class DeletionHooks {
     if (next && this.#store.request === "skip") await this.#warn([next.event], "a user has asked for that");
     if (typeof wait === "string") return wait === "done" ? wait : "again";
     const { error } = wait.refusal ?? {};
-    if (faultOf(error) === "authorization") throw error;
+    if (transientFaultOf(error) === "authorization") throw error;
     if (isNamespaceTerminating(error)) return this.skip("their namespace is being deleted");
     const { event, live, hasFailed } = wait;
     if ((hasFailed || (await isStuckJob(live, context))) && (await this.#takeStable(objects))) return "again";
@@ -198,7 +202,7 @@ export class DeletionHooks {
     return [
       finding.reason === "HookRunning" ? { ...finding, reason: "DeleteHookRunning" } : finding,
       ...missing.map((child): Finding => ({ reason: "ChildGone", child })),
-      { reason: "HookSkippable", skip: requestCommand("skip", instance) },
+      { reason: "HookSkippable", skip: hookRequestCommand("skip", instance) },
     ];
   }
 
@@ -206,14 +210,14 @@ export class DeletionHooks {
   async #render(objects: readonly KubernetesObject[], revision: Revision | undefined): Promise<RenderedHooks | string> {
     const { parent, memory, kind } = this.#pass;
     if (revision === undefined) return "its revision is not stored";
-    const request = { parent, revision, secrets: this.#secrets, cached: withLastSeen(objects, parent) };
+    const request = { parent, revision, secrets: this.#secrets, cached: withLastSeenChildren(objects, parent) };
     const rendered = await renderInstance(request, kind);
     if ("state" in rendered) return rendered.message;
     const lacking = rendered.needs ?? rendered.missingKind;
     if (lacking !== undefined) return lacking;
     const [reader, writer] = [this.#pass.reader(), this.#writer];
-    const passOptions = { reader, writer, deleted: memory.deletedJobs, waitedMs: diagnosisMs };
-    const context = createContext(request, rendered, kind, passOptions);
+    const passOptions = { reader, writer, deleted: memory.deletedJobs, waitedMs: diagnoseAfterMs };
+    const context = createPassContext(request, rendered, kind, passOptions);
     try {
       return { ...planDeleteHooks(context), context, objects };
     } catch (error) {

@@ -9,8 +9,8 @@ import { listSome } from "../../definition/names.ts";
 import { recordedChildren } from "../../record/children.ts";
 import type { Findings } from "../../record/findings.ts";
 import { hasSecondOwner } from "../../record/second-owner.ts";
-import { resourceOf, servedAmong } from "../cache/resources.ts";
-import { faultOf } from "../cluster/faults.ts";
+import { resourceOf, servedResourcesAmong } from "../cache/resources.ts";
+import { transientFaultOf } from "../cluster/faults.ts";
 import { InstanceWriter, isInstanceOutdated } from "../cluster/instance-writer.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import { deleteAnchor, readAnchor } from "../ownership/anchor.ts";
@@ -18,7 +18,7 @@ import { needsSecondOwner, usesSecondOwner } from "../ownership/next-owners.ts";
 import { settleOwners } from "../ownership/second-owner.ts";
 import { isKeptNamespace } from "../prune/left-behind.ts";
 import { briefFaultMs } from "../timing.ts";
-import { deleteChildren, findingOfDeletion, isClusterChild, nextToDelete } from "./delete-children.ts";
+import { deleteChildren, findingOfDeletion, isClusterChild, nextChildrenToDelete } from "./delete-children.ts";
 import { DeletionHooks, type DeletionProgress } from "./delete-hooks.ts";
 import { type DeletionMode, deletionModeOf } from "./deletion-mode.ts";
 import { warnOfDeletion } from "./warn-of-deletion.ts";
@@ -69,7 +69,7 @@ async function advance(
   // The children get their instance back after a foreground deletion, which may be repeated, so they keep the second owner.
   const isNeeded = hooks
     ? hooks.areOwed || found.objects.some(hasDeleteHooks)
-    : nextToDelete(found.objects, parent).length > 0 && found.objects.some(hasSecondOwner);
+    : nextChildrenToDelete(found.objects, parent).length > 0 && found.objects.some(hasSecondOwner);
   const aim = mode === "orphan" ? mode : isNeeded ? "both" : "instance";
   const { objects } = await settleOwners(found.objects, aim, parent, kind);
   if (mode !== "orphan") {
@@ -114,7 +114,7 @@ function mayHaveAnchor({ instance, objects, kind }: InstancePass): boolean {
 
 async function letGo({ mode, objects }: Observed, pass: InstancePass, writer: InstanceWriter): Promise<"done"> {
   const { instance, parent, kind } = pass;
-  const served = servedAmong(kind.state.definition.spec.creates, kind.state.kinds);
+  const served = servedResourcesAmong(kind.state.definition.spec.creates, kind.state.kinds);
   const isUnreachable = (ref: ObjectRef): boolean => resourceOf(ref, served) === undefined;
   const unreachable = uncollectedChildren(pass).filter(isUnreachable);
   const orphans = objects.filter((each) => isClusterChild(each, parent)).map(refOf);
@@ -156,7 +156,7 @@ async function warnOfLeft(left: readonly ObjectRef[], how: string, pass: Instanc
  */
 function hasLostRights(error: unknown, pass: InstancePass): boolean {
   const { instance, memory, kind } = pass;
-  if (faultOf(error) !== "authorization") return false;
+  if (transientFaultOf(error) !== "authorization") return false;
   // Letting go costs only the order if Kubernetes collects all children. Open watches do not notice that a role is gone.
   if (!hasDeleteHooks(instance) && uncollectedChildren(pass).length === 0)
     return kind.isForbidden || kind.state.definition.metadata.deletionTimestamp !== undefined;

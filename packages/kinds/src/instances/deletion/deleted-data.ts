@@ -2,12 +2,12 @@
 import { type ChildRecord, hasDeleteHooks, hasPruneConsent } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { type FoundData, findRecord } from "../../record/children.ts";
-import { unpack } from "../cache/packed-object.ts";
+import { type FoundData, findChildRecord } from "../../record/children.ts";
+import { unpackObject } from "../cache/packed-object.ts";
 import { resourceNameOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import type { CollectedInstance } from "../cache/seen-deletions.ts";
-import { announceDeletion, recordDataEvent } from "../cluster/announce-data.ts";
+import { announceDataDeletion, recordDataEvent } from "../cluster/announce-data.ts";
 import { findLostData } from "../consequences/find-data.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import { mayHoldData } from "../secrets/generated-secret.ts";
@@ -15,26 +15,35 @@ import { mayHoldData } from "../secrets/generated-secret.ts";
 const why = "the instance is deleted";
 
 /** Announces a child that the instance's finalizer is about to delete. */
-export async function announceFinalized(child: KubernetesObject, pass: InstancePass): Promise<void> {
+export async function announceFinalizedChild(child: KubernetesObject, pass: InstancePass): Promise<void> {
   const { instance, deletion, kind } = pass;
-  const recorded = findRecord(instance, child);
+  const recorded = findChildRecord(instance, child);
   if (deletion?.examined.has(child.metadata.uid) || !isWorthSearching(child, recorded, kind)) return;
-  await announceDeletion(child, await findDataToAnnounce(child, recorded, kind), why, instance, kind);
+  await announceDataDeletion(child, await findDataToAnnounce(child, recorded, kind), why, instance, kind);
   deletion?.examined.add(child.metadata.uid);
 }
 
 /** Announces a child whose instance is gone. Not even the instance's name is known, so the Event is about the child. */
-export async function announceSwept(child: KubernetesObject, kind: RunningKind): Promise<void> {
+export async function announceSweptChild(child: KubernetesObject, kind: RunningKind): Promise<void> {
   if (!isWorthSearching(child, undefined, kind)) return;
-  await announceDeletion(child, await findDataToAnnounce(child, undefined, kind), "its instance is gone", child, kind);
+  await announceDataDeletion(
+    child,
+    await findDataToAnnounce(child, undefined, kind),
+    "its instance is gone",
+    child,
+    kind,
+  );
 }
 
 /** Announces the children that Kubernetes collects. No finalizer waits for this, so that deletions work without a controller. */
-export async function announceCollected({ examined, ...packed }: CollectedInstance, kind: RunningKind): Promise<void> {
-  const instance = unpack(packed.instance);
-  for (const child of packed.objects.map(unpack)) {
+export async function announceCollectedChildren(
+  { examined, ...packed }: CollectedInstance,
+  kind: RunningKind,
+): Promise<void> {
+  const instance = unpackObject(packed.instance);
+  for (const child of packed.objects.map(unpackObject)) {
     const { uid } = child.metadata;
-    const recorded = findRecord(instance, child);
+    const recorded = findChildRecord(instance, child);
     if (examined.has(uid) || !isOwnedOnlyBy(instance, child) || !isWorthSearching(child, recorded, kind)) continue;
     const data = await findDataToAnnounce(child, recorded, kind);
     if (data !== undefined && !(await isOrphaned(child, instance, kind))) {

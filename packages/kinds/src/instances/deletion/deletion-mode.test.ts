@@ -1,7 +1,7 @@
 import { controllerRef } from "@slipway/controller";
 import type { KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { parentOf } from "../../record/parent.ts";
+import { instanceAsParent } from "../../record/parent.ts";
 import { type DeletionFacts, type DeletionMode, deletionModeOf } from "./deletion-mode.ts";
 
 const entry = { apiVersion: "v1", operation: "Update" };
@@ -12,7 +12,7 @@ const crd = {
   name: "apps.acme.example",
   uid: "crd",
 };
-const { labels, fieldManager } = parentOf(instance, crd.name);
+const { labels, fieldManager } = instanceAsParent(instance, crd.name);
 
 function child(more: object = {}, holder = "app"): KubernetesObject {
   const fieldsV1 = { "f:metadata": { "f:ownerReferences": { 'k:{"uid":"crd"}': {} } } };
@@ -56,7 +56,7 @@ test.for<[string, KubernetesObject[], DeletionFacts["anchor"], DeletionMode, Mor
   ["otherwise, without that right", [held], "unreadable", "unknown"],
 ])("the mode %s", ([, objects, anchor, mode, { finalizers, sawOrphaning = false, hadChild } = {}]) => {
   const children = hadChild ? [{ apiVersion: "v1", kind: "ConfigMap", namespace: "a", name: "main" }] : [];
-  const parent = parentOf(
+  const parent = instanceAsParent(
     { ...instance, metadata: { ...instance.metadata, finalizers }, status: { children } },
     crd.name,
   );

@@ -10,11 +10,14 @@ import { asAdopted } from "../../record/adoption-marks.ts";
 import { recordedChildren } from "../../record/children.ts";
 import type { ReadRecord } from "../../render/read-record.ts";
 import { withoutManagedFields } from "../../render/resolver.ts";
-import { isTooLarge, writeStatus } from "../conditions.ts";
+import { isObjectTooLarge, writeStatus } from "../conditions.ts";
 import type { PassContext } from "../context.ts";
-import { masked } from "../render/mask-object.ts";
+import { withSecretsMasked } from "../render/mask-object.ts";
 
-export function observedAmong(objects: readonly KubernetesObject[], reads: ReadRecord): readonly KubernetesObject[] {
+export function observedChildrenAmong(
+  objects: readonly KubernetesObject[],
+  reads: ReadRecord,
+): readonly KubernetesObject[] {
   return objects.filter(({ kind, metadata }) =>
     reads.some(
       ({ question }) => question.sort === "observed" && question.kind === kind && question.name === metadata.name,
@@ -23,25 +26,28 @@ export function observedAmong(objects: readonly KubernetesObject[], reads: ReadR
 }
 
 /** Adds the observed children to their records. Returns whether that took a write, which causes another pass. */
-export async function saveLastSeen({ parent, cached, secrets, rendered, kind }: PassContext): Promise<boolean> {
+export async function saveLastSeenChildren({ parent, cached, secrets, rendered, kind }: PassContext): Promise<boolean> {
   const { object: instance } = parent;
-  const observed = observedAmong(cached, rendered.reads).filter((each) => !isSecret(each));
+  const observed = observedChildrenAmong(cached, rendered.reads).filter((each) => !isSecret(each));
   const children = recordedChildren(instance).map((child): ChildRecord => {
     const live = observed.find((each) => keyOf(each) === formatObjectKey(refOfChild(child)));
-    return live === undefined ? child : { lastSeen: masked(withoutManagedFields(live), secrets), ...child };
+    return live === undefined ? child : { lastSeen: withSecretsMasked(withoutManagedFields(live), secrets), ...child };
   });
   if (children.length === 0) return false;
   const { client, signal } = kind.options;
   const status = { ...objectAt(instance, "status"), children };
   const written = await writeStatus(instance, status, client, { signal, guard: "uid" }).catch((error: unknown) =>
-    isTooLarge(error) ? instance : Promise.reject(error),
+    isObjectTooLarge(error) ? instance : Promise.reject(error),
   );
   if (written !== undefined && written !== instance) kind.instances.wrote(written);
   return written !== instance;
 }
 
 /** The instance's objects, with the observed children as they were before their deletion began. */
-export function withLastSeen(objects: readonly KubernetesObject[], parent: Parent): readonly KubernetesObject[] {
+export function withLastSeenChildren(
+  objects: readonly KubernetesObject[],
+  parent: Parent,
+): readonly KubernetesObject[] {
   const saved = recordedChildren(parent.object).flatMap(({ lastSeen }) =>
     isJsonObject(lastSeen) ? asAdopted(lastSeen as KubernetesObject, parent) : [],
   );

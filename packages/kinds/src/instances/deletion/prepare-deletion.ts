@@ -1,7 +1,7 @@
 import { hasDeleteHooks, hooksFinalizer, isKept } from "@slipway/deploy/engine";
 import { groupOf, type KubernetesObject } from "@slipway/objects";
 import { eventsOf, isHook } from "@slipway/objects/facts";
-import { servedAmong } from "../cache/resources.ts";
+import { servedResourcesAmong } from "../cache/resources.ts";
 import type { InstanceWriter } from "../cluster/instance-writer.ts";
 import type { PassContext } from "../context.ts";
 import { ensureAnchor } from "../ownership/anchor.ts";
@@ -14,7 +14,7 @@ export async function prepareDeletion({ cached, rendered, writer, kind }: PassCo
   const bodies = rendered.children.map(({ value }) => value.toJSON() as KubernetesObject); // the render has checked them
   const hasOwnHooks = bodies.some((body) => eventsOf(body).some((event) => event.endsWith("-delete")));
   const hasHooks = hasOwnHooks || cached.some(hasDeleteHooks);
-  const isWide = servedAmong(kind.state.definition.spec.clusterCreates, kind.state.kinds).some((resource) =>
+  const isWide = servedResourcesAmong(kind.state.definition.spec.clusterCreates, kind.state.kinds).some((resource) =>
     bodies.some((body) => body.kind === resource.kind && groupOf(body.apiVersion) === resource.group),
   );
   // Any other instance with hooks gets its anchor with the second owner, and works without both if that is refused.

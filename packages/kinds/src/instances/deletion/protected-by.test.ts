@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { nextProtection } from "./protected-by.ts";
+import { nextProtectionMarks } from "./protected-by.ts";
 
 const field = "spec.guard";
 const ofLabel = { "f:labels": { "f:slipway/protected": {} } };
@@ -32,5 +32,5 @@ test.for([
   ],
   ["another's value stays", instance("false", field), field, { label: "false" }],
 ] as const)("%s", ([, live, path, expected]) => {
-  expect(nextProtection(live as never, path)).toEqual(expected);
+  expect(nextProtectionMarks(live as never, path)).toEqual(expected);
 });

@@ -3,7 +3,7 @@ import { type KubernetesObject, memberAt, objectAt, protectedLabel } from "@slip
 import { managedFieldsOf, treeAt } from "@slipway/objects/facts";
 import { isProtected, protectedByAnnotation } from "@slipway/objects/internal";
 import { specResolverOf } from "../../definition/instance-crd.ts";
-import { isRefusal } from "../cluster/faults.ts";
+import { isWriteRefusal } from "../cluster/faults.ts";
 import { InstanceWriter } from "../cluster/instance-writer.ts";
 import type { InstancePass } from "../instance-pass.ts";
 
@@ -16,7 +16,7 @@ export function protectingField(instance: KubernetesObject, crd: KubernetesObjec
 }
 
 /** The values that the label and the annotation are to have. The annotation says that the label is a mirror. */
-export function nextProtection(
+export function nextProtectionMarks(
   instance: KubernetesObject,
   field: string | undefined,
 ): Readonly<Record<"label" | "annotation", string | undefined>> {
@@ -39,14 +39,14 @@ function isMirror(instance: KubernetesObject): boolean {
  * Makes the label follow the field. Resolves to whether that has changed the instance, which causes another pass. The
  * condition `Protected` reports a refusal.
  */
-export async function mirrorProtection({ instance, kind }: InstancePass): Promise<boolean> {
+export async function syncProtectedLabel({ instance, kind }: InstancePass): Promise<boolean> {
   const { labels, annotations, deletionTimestamp, resourceVersion } = instance.metadata;
   if (deletionTimestamp !== undefined) return false;
-  const { label, annotation } = nextProtection(instance, protectingField(instance, kind.state.crd));
+  const { label, annotation } = nextProtectionMarks(instance, protectingField(instance, kind.state.crd));
   if (label === labels?.[protectedLabel] && annotation === annotations?.[protectedByAnnotation]) return false;
   const writer = new InstanceWriter(instance, kind);
   await writer
     .mark({ [protectedLabel]: label }, { [protectedByAnnotation]: annotation })
-    .catch((error: unknown) => isRefusal(error) || Promise.reject(error));
+    .catch((error: unknown) => isWriteRefusal(error) || Promise.reject(error));
   return writer.instance.metadata.resourceVersion !== resourceVersion;
 }

@@ -15,9 +15,9 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import { isProtected } from "@slipway/objects/internal";
 import { formatKey, instanceLabel } from "../../definition/names.ts";
-import { protectionBinding, servesProtection } from "../../definition/protection-policy.ts";
+import { protectionBinding, servesProtectionPolicy } from "../../definition/protection-policy.ts";
 import { resourceOf } from "../cache/resources.ts";
-import type { KindOptions, RunningKind } from "../cache/running-kind.ts";
+import type { RunningKind, RunningKindOptions } from "../cache/running-kind.ts";
 import { findParent } from "../cluster/find-parent.ts";
 import { protectingField } from "./protected-by.ts";
 
@@ -25,7 +25,7 @@ const type = "Protected";
 const reinstall = "An administrator can run: slipway install --kinds";
 
 /** Sets the condition `Protected` in a status, which says what could still harm the instance. Only one that asks for protection has it. */
-export async function withProtection(
+export async function withProtectedCondition(
   instance: KubernetesObject,
   status: JsonObject,
   now: string,
@@ -68,7 +68,7 @@ async function examine(
     protectors.watch([served]);
     return client.get(place, { signal });
   };
-  if (!servesProtection(kinds) || (await read(protectionBinding)) === undefined) {
+  if (!servesProtectionPolicy(kinds) || (await read(protectionBinding)) === undefined) {
     const message = `The cluster lacks the policy ${protectionBinding.name}, which needs Kubernetes 1.30. ${reinstall}`;
     return { type, status: "False", reason: "NotEnforced", message };
   }
@@ -88,7 +88,7 @@ async function examine(
 }
 
 /** Finds the instance that nests this one. A cluster-scoped or kept child has no owner reference, so that may take a search. */
-async function findParentRef(instance: KubernetesObject, options: KindOptions): Promise<ObjectRef | undefined> {
+async function findParentRef(instance: KubernetesObject, options: RunningKindOptions): Promise<ObjectRef | undefined> {
   const { labels = {}, ownerReferences = [], namespace = "" } = instance.metadata;
   if (labels[instanceLabel] === undefined) return undefined;
   const owner = ownerReferences.find(({ controller }) => controller === true);

@@ -9,11 +9,11 @@ import { instanceLabel, kindLabel } from "../../definition/names.ts";
 import { withInstanceId } from "../../record/parent.ts";
 import { ordinaryOwnersOf, secondOwnedFor } from "../../record/second-owner.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import { isRefusal } from "../cluster/faults.ts";
+import { isWriteRefusal } from "../cluster/faults.ts";
 import type { InstancePass } from "../instance-pass.ts";
 import { deleteAnchor, readAnchor } from "../ownership/anchor.ts";
 import { writeOwners } from "../ownership/second-owner.ts";
-import { announceSwept } from "./deleted-data.ts";
+import { announceSweptChild } from "./deleted-data.ts";
 import { deletionModeOf } from "./deletion-mode.ts";
 
 /**
@@ -53,7 +53,7 @@ export async function sweepEarlierInstance({ instance, objects, memory, kind }: 
     (live) => !isOwnedBy(instance, live) && secondOwnedFor(live) !== instance.metadata.uid,
   );
   return sweepLeftovers(memory.marks.labels[instanceLabel] ?? "", kind, left).catch((error: unknown) =>
-    isRefusal(error) ? false : Promise.reject(error),
+    isWriteRefusal(error) ? false : Promise.reject(error),
   );
 }
 
@@ -99,7 +99,7 @@ async function collect(
         await writeOwners(live, survivingOwners(live), instance, kind);
         continue;
       }
-      await announceSwept(live, kind);
+      await announceSweptChild(live, kind);
       const preconditions = { uid: live.metadata.uid, resourceVersion: live.metadata.resourceVersion };
       await childClient.delete(ref, { preconditions, propagationPolicy: "Background", signal });
     } catch (error) {

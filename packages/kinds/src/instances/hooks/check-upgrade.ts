@@ -9,13 +9,13 @@ import { ApiStatusError, type KubernetesObject, textAt } from "@slipway/objects"
 import { hasStatusCode, isDefinition, isDenial } from "@slipway/objects/facts";
 import { isRetriedSilently } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { changesTemplate, preparePodDryRun } from "../plan/dry-run-pod.ts";
+import { changesPodTemplate, preparePodDryRun } from "../plan/dry-run-pod.ts";
 import { blockedChild } from "../plan/examine-child.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import type { ChildProblem } from "../status/refusals.ts";
 
 /** Dry-runs the changed children and their pods. Returns the plan with the problems for which the `pre-upgrade` hooks wait. */
-export async function checkUpgrade(plan: PassPlan, context: PassContext): Promise<PassPlan> {
+export async function dryRunUpgrade(plan: PassPlan, context: PassContext): Promise<PassPlan> {
   const check = async (change: Change): Promise<ChildProblem[]> => {
     const problem = (await checkChild(change, plan, context)) ?? (await checkPod(change, plan, context));
     return problem === undefined ? [] : [{ ...problem, holdsHooks: true }];
@@ -56,7 +56,7 @@ async function checkChild(change: Change, plan: PassPlan, context: PassContext):
 }
 
 async function checkPod(change: Change, plan: PassPlan, context: PassContext): Promise<ChildProblem | undefined> {
-  if (!changesTemplate(change)) return undefined;
+  if (!changesPodTemplate(change)) return undefined;
   const { pod, mayLift } = preparePodDryRun(change.target, plan);
   const error = await findLastingRefusal("create", pod, context);
   if (error === undefined || mayLift(error.message)) return undefined;

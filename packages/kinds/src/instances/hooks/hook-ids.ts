@@ -14,7 +14,7 @@ export interface DueHook extends HookStep, Omit<HookRun, "event"> {}
 export type RunnableHook = HookRun & Pick<HookStep, "target" | "deletePolicies">;
 
 /** Whether a hook has a result. Any other only has to exist. */
-export function hasResult(target: Target): boolean {
+export function hookHasResult(target: Target): boolean {
   return runsToEnd(target.ref) || isCustom(target.body);
 }
 
@@ -46,12 +46,12 @@ export function withRunIds(
     const place = digestOf([event, group, kind, object.metadata.namespace ? "" : namespace, name]);
     const isOnce = event.endsWith("-delete") || !isForUpgrade(target.body);
     // A hook that only has to exist, such as the account of a Job, is made again for each attempt.
-    const version = hasResult(target) ? digestOf([run, digests.get(target) ?? ""]) : attempt;
-    return { ...step, attempt, id: isOnce && hasResult(target) ? place : `${place}.${version}` };
+    const version = hookHasResult(target) ? digestOf([run, digests.get(target) ?? ""]) : attempt;
+    return { ...step, attempt, id: isOnce && hookHasResult(target) ? place : `${place}.${version}` };
   });
 }
 
 /** Whether an id is that of a hook that runs once in the parent's life. */
-export function isOnceId(id: string): boolean {
+export function isRunOnceHookId(id: string): boolean {
   return !id.includes(".");
 }

@@ -2,7 +2,7 @@ import { createTarget, orderTargets } from "@slipway/deploy/engine";
 import { keyOf } from "@slipway/objects/facts";
 import { expect, test } from "vitest";
 import { annotated, object } from "../../../../../tests/support/fake-pass.ts";
-import { childrenNamedBy, isRequiredByPods, isUsedByPods } from "./hook-needs.ts";
+import { childrenNeededByHook, isRequiredByPods, isUsedByPods } from "./hook-needs.ts";
 
 const rbac = { apiVersion: "rbac.authorization.k8s.io/v1" };
 const [secret, account, role] = [object("Secret/a"), object("ServiceAccount/a"), object("Role/a", rbac)];
@@ -23,7 +23,7 @@ test.for([
   ["an account", runningAs, [account, role, binding]],
 ] as const)("the children that come before a hook that names %s", ([, pod, expected]) => {
   const children = all.map((each) => createTarget(each));
-  const named = childrenNamedBy(
+  const named = childrenNeededByHook(
     createTarget(withPods("Job/a", pod)),
     children,
     orderTargets(children, new Map(), undefined),

@@ -6,7 +6,11 @@ import { isHook, isWorkload, keyOf } from "@slipway/objects/facts";
 import { findNameUses } from "@slipway/objects/internal";
 
 /** The children that a hook names or depends on, what those need themselves, and the bindings that give its account rights. */
-export function childrenNamedBy(hook: Target, children: readonly Target[], order: ApplyOrder): ReadonlySet<ObjectKey> {
+export function childrenNeededByHook(
+  hook: Target,
+  children: readonly Target[],
+  order: ApplyOrder,
+): ReadonlySet<ObjectKey> {
   const named = useEdges([...children, hook]).flatMap(({ before, after }) => (after === hook ? before : []));
   const bindings = children.filter(({ body, ref }) =>
     objectsAt(body, "subjects").some(({ kind, name, namespace }) =>

@@ -30,17 +30,17 @@ import {
   runsToEnd,
 } from "@slipway/objects/facts";
 import { adoptionPatch } from "../../record/adoption-marks.ts";
-import { formatRun, hookRunOf, isOfVerification, runAnnotation } from "../../record/hook-run.ts";
+import { formatHookRun, hookRunAnnotation, hookRunOf, isOfVerification } from "../../record/hook-run.ts";
 import { isForeignTo, isManagedBy } from "../../record/owners.ts";
 import { ChildReadiness } from "../apply/child-readiness.ts";
-import { creatingOnly } from "../cluster/create-only.ts";
-import { sparingOrphan } from "../cluster/spare-orphans.ts";
+import { createOnlyClient } from "../cluster/create-only.ts";
+import { orphanSparingClient } from "../cluster/spare-orphans.ts";
 import { findDataToKeep } from "../consequences/find-data.ts";
-import { noteWritten, type PassContext } from "../context.ts";
+import { noteWrittenObject, type PassContext } from "../context.ts";
 import { readinessRulesOf } from "../render/ready-when.ts";
-import type { Wait } from "../timing.ts";
+import type { ChildWait } from "../timing.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
-import { hasResult, type RunnableHook } from "./hook-ids.ts";
+import { hookHasResult, type RunnableHook } from "./hook-ids.ts";
 import { isUsedByPods } from "./hook-needs.ts";
 import { withPausedTimeToLive } from "./time-to-live.ts";
 
@@ -72,8 +72,8 @@ export class HookObjects {
   }
 
   /** What a started hook waits for, or why it has failed. Returns `undefined` if it has succeeded. */
-  async judge({ target, event }: RunnableHook, live: KubernetesObject): Promise<Wait | undefined> {
-    if (!hasResult(target)) return undefined;
+  async judge({ target, event }: RunnableHook, live: KubernetesObject): Promise<ChildWait | undefined> {
+    if (!hookHasResult(target)) return undefined;
     const readinessRules = new Map([...(readinessRulesOf(this.#context.revision.code) ?? []), ...hookRules]);
     const hasRule =
       this.#context.rendered.ruleOf?.(live) !== undefined || readinessRules.has(formatGroupKind(target.ref));
@@ -97,7 +97,7 @@ export class HookObjects {
   }
 
   /** The wait for a Job or Pod that is still at work. Killing a migration halfway may lose data, and so may a second one beside it. */
-  async findRunning({ key }: Target): Promise<Wait | undefined> {
+  async findRunning({ key }: Target): Promise<ChildWait | undefined> {
     for (const live of new Set([...this.started, this.#live.get(key)])) {
       const wait = live && !isOfVerification(live) && (await waitForPredecessor(live, this.#context));
       if (wait) return wait;
@@ -132,7 +132,7 @@ export class HookObjects {
   }
 
   /** Creates a hook's object, in place of an earlier one. Returns a wait while that is in the way. */
-  async start(hook: RunnableHook): Promise<Wait | undefined> {
+  async start(hook: RunnableHook): Promise<ChildWait | undefined> {
     const { key, ref, body } = hook.target;
     const { parent, kind, client, signal } = this.#context;
     const old = this.#live.get(key);
@@ -146,14 +146,19 @@ export class HookObjects {
     if (left?.metadata.deletionTimestamp !== undefined) {
       return { message: `${formatReference(ref)}: the old one is being deleted`, hasFailed: false };
     }
-    if (left !== undefined && (hook.event.endsWith("-delete") || hook.event === "action") && hasResult(hook.target)) {
+    if (
+      left !== undefined &&
+      (hook.event.endsWith("-delete") || hook.event === "action") &&
+      hookHasResult(hook.target)
+    ) {
       const fact =
         "is kept from an earlier run, whose result does not count. The kind has to give each run its own name";
       return { message: `${formatReference(ref)} ${fact}`, hasFailed: true };
     }
-    const annotations = { ...body.metadata.annotations, [runAnnotation]: formatRun(hook, parent) };
+    const annotations = { ...body.metadata.annotations, [hookRunAnnotation]: formatHookRun(hook, parent) };
     const metadata = { ...body.metadata, annotations, ...(left && { uid: left.metadata.uid }) };
-    const writer = left === undefined ? creatingOnly(client, true) : sparingOrphan(client, left, parent.object, kind);
+    const writer =
+      left === undefined ? createOnlyClient(client, true) : orphanSparingClient(client, left, parent.object, kind);
     const how = { fieldManager: parent.fieldManager, force: true, signal };
     this.#wrote(await writer.apply(withPausedTimeToLive({ ...body, metadata }), how));
     return undefined;
@@ -210,6 +215,6 @@ export class HookObjects {
 
   #wrote(live: KubernetesObject): void {
     this.#live.set(keyOf(live), live);
-    noteWritten(live, this.#context);
+    noteWrittenObject(live, this.#context);
   }
 }

@@ -2,13 +2,13 @@ import type { HookStep, Target } from "@slipway/deploy";
 import { ApiStatusError, formatReference, type KubernetesObject } from "@slipway/objects";
 import { deletePoliciesOf, isCompleteJob, keyOf } from "@slipway/objects/facts";
 import type { Finding } from "../../record/findings.ts";
-import { hookRunOf, runAnnotation } from "../../record/hook-run.ts";
+import { hookRunAnnotation, hookRunOf } from "../../record/hook-run.ts";
 import { digestOfAll } from "../cause/digests.ts";
 import { isRetriedSilently } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { describeError } from "../status/refusals.ts";
-import type { Wait } from "../timing.ts";
-import { type DueHook, isOnceId, withRunIds } from "./hook-ids.ts";
+import { describeRequestError } from "../status/refusals.ts";
+import type { ChildWait } from "../timing.ts";
+import { type DueHook, isRunOnceHookId, withRunIds } from "./hook-ids.ts";
 import { isRequiredByPods } from "./hook-needs.ts";
 import { HookObjects } from "./hook-objects.ts";
 import type { HookWait, InstanceHooks } from "./instance-hooks.ts";
@@ -18,7 +18,7 @@ import { pauseTimeToLivePatch, resumeTimeToLivePatch } from "./time-to-live.ts";
 /** A hook's access to the slot in which an instance runs one hook or action at a time. */
 export interface HookSlot {
   /** Returns what a hook has to wait for before it starts. */
-  take(): Promise<Wait | undefined>;
+  take(): Promise<ChildWait | undefined>;
   /** Says that no hook runs, or is about to. */
   end(): Promise<void>;
 }
@@ -117,8 +117,8 @@ export class HookRunner {
     if (deleted.some((job) => hookRunOf(job, parent.object)?.id === id && isCompleteJob(job))) return "done";
     const live = this.#objects.at(target.key);
     // A restore may bring back the Job of an install hook whose result the backup's record did not have yet.
-    const isRestored = this.#store.record.inherited !== undefined && event.endsWith("-install") && isOnceId(id);
-    if (isRestored && live?.metadata.annotations?.[runAnnotation]?.includes(` ${id} `) && isCompleteJob(live))
+    const isRestored = this.#store.record.inherited !== undefined && event.endsWith("-install") && isRunOnceHookId(id);
+    if (isRestored && live?.metadata.annotations?.[hookRunAnnotation]?.includes(` ${id} `) && isCompleteJob(live))
       return "done";
     const run = live && hookRunOf(live, parent.object);
     if (live !== undefined && run?.id === id) {
@@ -151,7 +151,7 @@ export class HookRunner {
       if (wait !== undefined) return { ...wait, event, ...(wait.hasFailed && { refusal: {} }) };
     } catch (error) {
       if (!ApiStatusError.isApiStatusError(error) || isRetriedSilently(error)) throw error;
-      return { event, hasFailed: true, refusal: { error }, message: describeError(target, error) };
+      return { event, hasFailed: true, refusal: { error }, message: describeRequestError(target, error) };
     }
     return (await this.#look(hook)) ?? "blocked";
   }
@@ -187,7 +187,7 @@ export class HookRunner {
       else await this.#objects.patch(live, resumeTimeToLivePatch(live));
     }
     if (this.state !== "busy") await this.#slot.end();
-    const kept = done.filter((id) => needed.has(id) || isOnceId(id));
+    const kept = done.filter((id) => needed.has(id) || isRunOnceHookId(id));
     // Removing the ids of past runs costs a write, so it waits until there are many.
     if (done.length - kept.length > 20) await this.#store.save({ done: kept });
   }

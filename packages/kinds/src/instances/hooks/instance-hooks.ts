@@ -6,24 +6,24 @@ import { hooksFormat } from "../../definition/format.ts";
 import type { Finding } from "../../record/findings.ts";
 import { emptyHookRecord, type HookRecord } from "../../record/hook-record.ts";
 import { kubectlArgumentsFor } from "../../record/kubectl-arguments.ts";
-import { formatHooks, hookRecordAnnotation, type StoredHooks, storedHooksOf } from "../../record/stored-hooks.ts";
-import { mayVary } from "../../render/read-record.ts";
+import { formatStoredHooks, hookRecordAnnotation, type StoredHooks, storedHooksOf } from "../../record/stored-hooks.ts";
+import { mayRenderVary } from "../../render/read-record.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import { faultOf } from "../cluster/faults.ts";
-import { confirmInstance, type InstanceWriter } from "../cluster/instance-writer.ts";
+import { transientFaultOf } from "../cluster/faults.ts";
+import { confirmInstanceCurrent, type InstanceWriter } from "../cluster/instance-writer.ts";
 import { listsAllChildren } from "../render/extent.ts";
-import type { Rendered } from "../render/render-instance.ts";
-import type { Wait } from "../timing.ts";
+import type { InstanceRender } from "../render/render-instance.ts";
+import type { ChildWait } from "../timing.ts";
 
 /** A user's request: to `retry` or `skip` the hook that an instance waits for, or to run the skipped `install` hooks. */
 const requestAnnotation = "slipway/hook";
 
 /** Whether an instance needs a hook record. A new one does if a later render may show hooks, which then belong to its install. */
-export function tracksHooks(instance: KubernetesObject, rendered: Rendered, { state }: RunningKind): boolean {
+export function tracksHooks(instance: KubernetesObject, rendered: InstanceRender, { state }: RunningKind): boolean {
   const { serial, record } = storedHooksOf(instance);
   if (serial > 0 || rendered.actionMarks !== undefined) return true;
   if (rendered.children.some(({ value }) => isHook(value.toJSON() as JsonObject))) return true;
-  const mayGrow = !listsAllChildren(rendered) || mayVary(rendered.reads);
+  const mayGrow = !listsAllChildren(rendered) || mayRenderVary(rendered.reads);
   return record?.input === undefined && mayGrow && state.definition.spec.format >= hooksFormat;
 }
 
@@ -55,7 +55,7 @@ export class InstanceHooks {
 
   /** The record as it is stored, for its copy in the status. */
   get text(): string {
-    return formatHooks(this.#stored, this.#writer.instance);
+    return formatStoredHooks(this.#stored, this.#writer.instance);
   }
 
   /** Stores `base` with a change, and clears the user's request. */
@@ -65,27 +65,27 @@ export class InstanceHooks {
     const { serial } = this.#stored;
     const message = shorten(this.#secrets.mask(failed?.message ?? ""), 1_000).toWellFormed();
     const record = { ...rest, failure: failed && { ...failed, message } };
-    const isSame = serial > 0 && formatHooks({ serial, record }, instance) === this.text;
+    const isSame = serial > 0 && formatStoredHooks({ serial, record }, instance) === this.text;
     const stored = { serial: isSame ? serial : serial + 1, record };
     await this.#writer.annotate({
-      [hookRecordAnnotation]: formatHooks(stored, instance),
+      [hookRecordAnnotation]: formatStoredHooks(stored, instance),
       ...(this.request && { [requestAnnotation]: undefined }),
     });
     this.#stored = stored;
   }
 
   confirm(): Promise<void> {
-    return confirmInstance(this.#writer, this.#kind);
+    return confirmInstanceCurrent(this.#writer, this.#kind);
   }
 }
 
-export function requestCommand(request: "retry" | "skip" | "install", instance: KubernetesObject): string {
+export function hookRequestCommand(request: "retry" | "skip" | "install", instance: KubernetesObject): string {
   const names = { retry: "RetryHook", skip: "SkipHook", install: "RunInstallHooks" } as const;
   return remedy(names[request], kubectlArgumentsFor(instance));
 }
 
 /** The hook that a parent waits for. A failed one has no `live` if its delete policy has removed it. */
-export interface HookWait extends Wait {
+export interface HookWait extends ChildWait {
   readonly event: HookEvent;
   /** Why the hook's object cannot be created, if it cannot. Each pass tries again. */
   readonly refusal?: { readonly error?: unknown } | undefined;
@@ -95,10 +95,10 @@ export function findingOfHook(wait: HookWait, instance: KubernetesObject): Findi
   const { event, hasFailed, live, refusal, recheckMs } = wait;
   const facts = { event, message: wait.message.replace(/\.$/, ""), child: live && refOf(live), recheckMs };
   if (!hasFailed) return { reason: "HookRunning", ...facts };
-  if (refusal !== undefined) return { reason: "HookRefused", ...facts, fault: faultOf(refusal.error) };
+  if (refusal !== undefined) return { reason: "HookRefused", ...facts, fault: transientFaultOf(refusal.error) };
   const retry =
     live && runsToEnd(refOf(live))
       ? remedy("DeleteJobOrPod", kubectlArgumentsFor(live))
-      : requestCommand("retry", instance);
+      : hookRequestCommand("retry", instance);
   return { reason: "HookFailed", ...facts, retry };
 }

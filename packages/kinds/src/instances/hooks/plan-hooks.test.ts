@@ -1,7 +1,7 @@
 import { createTarget, orderTargets } from "@slipway/deploy/engine";
 import { createValue } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { type HookRecord, phaseOwing } from "../../record/hook-record.ts";
+import { type HookRecord, hookPhaseOwing } from "../../record/hook-record.ts";
 import { planHooks } from "./plan-hooks.ts";
 
 const events = { seed: "post-install", migrate: "pre-install,pre-upgrade", dump: "pre-delete" };
@@ -46,7 +46,7 @@ function plan({ stored, found, changedField = "metadata.labels", isTaken, isPart
   );
 }
 
-const installed = { ...plan({}).record, phase: phaseOwing([]) };
+const installed = { ...plan({}).record, phase: hookPhaseOwing([]) };
 const install = ["pre-install migrate", "post-install seed"];
 
 test.for<[string, Given, string[], boolean]>([

@@ -7,14 +7,14 @@ import { eventsOf, hasStatusCode, isForUpgrade, isHook } from "@slipway/objects/
 import { foreignUidsIn, type HookRecord, hookRecordFor } from "../../record/hook-record.ts";
 import { storedHooksOf } from "../../record/stored-hooks.ts";
 import { digestOfAll } from "../cause/digests.ts";
-import { digestOfSettings, isAskedFor } from "../cause/pass-cause.ts";
+import { digestOfSettings, isByEditOrRevision } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
-import { isProvisional } from "../render/extent.ts";
-import { findingOfRefusal, foreignAmong, type RefusalFinding } from "../status/refusals.ts";
+import { isProvisionalRender } from "../render/extent.ts";
+import { findingOfRefusal, foreignObjectsAmong, type RefusalFinding } from "../status/refusals.ts";
 import { preparePass } from "../targets.ts";
-import { type BodyHasher, bodyHasherFor, type DueHook, hasResult, withRunIds } from "./hook-ids.ts";
-import { childrenNamedBy } from "./hook-needs.ts";
+import { type BodyHasher, bodyHasherFor, type DueHook, hookHasResult, withRunIds } from "./hook-ids.ts";
+import { childrenNeededByHook } from "./hook-needs.ts";
 
 export interface PlannedHooks {
   /** What must be stored before the pass writes a child. */
@@ -36,7 +36,7 @@ export function planHooks(stored: HookRecord | undefined, plan: PassPlan, contex
   const apiVersion = stored?.apiVersion ?? parent.object.apiVersion;
   const digestOf = bodyHasherFor({ apiVersion }, parent);
   const next = hookRecordFor(stored, {
-    input: isProvisional(rendered)
+    input: isProvisionalRender(rendered)
       ? undefined
       : digestOfAll(bodies.filter((each) => !isHook(each) || isForUpgrade(each))),
     revision: revision.name,
@@ -44,15 +44,15 @@ export function planHooks(stored: HookRecord | undefined, plan: PassPlan, contex
       settings: digestOfSettings(parent.object, revision.name, definition),
       forms: hooks.flatMap(({ body }) => (isForUpgrade(body) ? digestOf(body) : [])),
     }),
-    isEdited: isAskedFor(cause),
+    isEdited: isByEditOrRevision(cause),
     isScaleOnly: cause.isScaleOnly,
     hasInherited: unrecorded.some((live) => mayAdopt?.(live) || (!isKept(live) && !isCollected(live, parent.object))),
     changesChildren: changes.some(changesContent),
     childUids: children.map(uidOf),
-    foreignUids: foreignAmong(problems).map(uidOf),
+    foreignUids: foreignObjectsAmong(problems).map(uidOf),
   });
   const record = { ...next, apiVersion };
-  if (isProvisional(rendered)) return { record, due: [] };
+  if (isProvisionalRender(rendered)) return { record, due: [] };
   const childKeys = new Set(changes.map(({ target }) => target.key));
   const steps = stepsOfRun(record.phase.owed, hooks, childKeys, plan.order);
   const due = withoutExempt(withRunIds(steps, record, parent), record, digestOf);
@@ -70,8 +70,8 @@ function withoutExempt(due: readonly DueHook[], { exempt }: HookRecord, digestOf
     ({ event, target }) => !event.endsWith("-upgrade") || !exempt.includes(digestOf(target.body)),
   );
   const serves = ({ target, event }: DueHook): boolean =>
-    !hasResult(target) &&
-    changed.some((each) => hasResult(each.target) && (each.event === event || event === "pre-upgrade"));
+    !hookHasResult(target) &&
+    changed.some((each) => hookHasResult(each.target) && (each.event === event || event === "pre-upgrade"));
   return due.filter((hook) => changed.includes(hook) || serves(hook));
 }
 
@@ -135,7 +135,7 @@ export function planDeleteHooks(context: PassContext): DeleteHooks {
   // A hook with the name of a child stands for that child.
   const isChild = ({ target }: DueHook): boolean => targets.some(({ key }) => key === target.key);
   const named = post.flatMap((hook) =>
-    isChild(hook) ? hook.target.key : [...childrenNamedBy(hook.target, targets, order)],
+    isChild(hook) ? hook.target.key : [...childrenNeededByHook(hook.target, targets, order)],
   );
   return {
     pre: pre.filter((each) => !isChild(each)),

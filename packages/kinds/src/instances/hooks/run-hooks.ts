@@ -5,16 +5,16 @@ import { membersBefore, stepsOf } from "@slipway/deploy/engine";
 import { isSecret, type ObjectKey } from "@slipway/objects";
 import { type HookEvent, isBefore } from "@slipway/objects/facts";
 import type { Finding } from "../../record/findings.ts";
-import { phaseOwing } from "../../record/hook-record.ts";
+import { hookPhaseOwing } from "../../record/hook-record.ts";
 import type { JudgedChildren } from "../apply/await-children.ts";
 import type { WrittenChildren } from "../apply/write-children.ts";
 import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
-import { isProvisional } from "../render/extent.ts";
-import { foreignAmong } from "../status/refusals.ts";
-import { deadlockMs } from "../timing.ts";
-import { bodyHasherFor, type DueHook, hasResult } from "./hook-ids.ts";
-import { childrenNamedBy, isNamedByChild } from "./hook-needs.ts";
+import { isProvisionalRender } from "../render/extent.ts";
+import { foreignObjectsAmong } from "../status/refusals.ts";
+import { suspectDeadlockAfterMs } from "../timing.ts";
+import { bodyHasherFor, type DueHook, hookHasResult } from "./hook-ids.ts";
+import { childrenNeededByHook, isNamedByChild } from "./hook-needs.ts";
 import { HookRunner, type HookSlot } from "./hook-runner.ts";
 import { findingOfHook, type HookWait, type InstanceHooks } from "./instance-hooks.ts";
 import { planHooks } from "./plan-hooks.ts";
@@ -43,7 +43,7 @@ export async function beginHooks(
   context: PassContext,
 ): Promise<PassHooks | undefined> {
   const [{ targets }, { record, due: all }] = [plan, planHooks(store.stored.record, plan, context)];
-  if (isProvisional(context.rendered)) return void (await store.save({}, record));
+  if (isProvisionalRender(context.rendered)) return void (await store.save({}, record));
   const bodies = new Map(targets.map(({ key, body }) => [key, body]));
   const early = all.map(({ target }) => target.key).filter((key) => bodies.has(key));
   const due = all.filter(({ target }) => !bodies.has(target.key));
@@ -74,7 +74,7 @@ export async function runHooks(
   judged: JudgedChildren,
   context: PassContext,
 ): Promise<readonly Finding[]> {
-  const isTaken = foreignAmong(judged.problems).length > 0;
+  const isTaken = foreignObjectsAmong(judged.problems).length > 0;
   if (!isTaken) await hooks.runner.inherit(hooks.own);
   const unrepaired = hooks.awaitsHook || isTaken ? undefined : await repair(hooks, judged.plan);
   const findings = unrepaired
@@ -86,7 +86,7 @@ export async function runHooks(
 
 function repair({ runner, own }: PassHooks, plan: PassPlan): Promise<HookWait | undefined> {
   const lasting = [...stepsOf("pre-install", own, plan.order), ...stepsOf("pre-upgrade", own, plan.order)].filter(
-    ({ target, deletePolicies }) => !hasResult(target) && !deletePolicies.includes("hook-succeeded"),
+    ({ target, deletePolicies }) => !hookHasResult(target) && !deletePolicies.includes("hook-succeeded"),
   );
   return runner.repair(lasting, ({ target }) => isNamedByChild(target, plan.targets));
 }
@@ -110,7 +110,7 @@ async function advance(hooks: PassHooks, judged: JudgedChildren, context: PassCo
     .sort((a, b) => Number(waitsForChildren(a)) - Number(waitsForChildren(b)));
   const isReady = problems.length === 0 && waitingFor === undefined && rendered.missingKind === undefined;
   const { phase, inherited } = store.record;
-  const left = phaseOwing(phase.owed.filter((event) => !isBefore(event) && post.length > 0));
+  const left = hookPhaseOwing(phase.owed.filter((event) => !isBefore(event) && post.length > 0));
   await store.save(isReady ? { phase: left, inherited: inherited && { ...inherited, isSettling: false } } : {});
   const mayStart = (hook: DueHook): boolean =>
     isReady || (problems.length === 0 && !waitsForChildren(hook) && hasNeeds(hook));
@@ -118,19 +118,19 @@ async function advance(hooks: PassHooks, judged: JudgedChildren, context: PassCo
   if (after === "blocked") {
     const next = runner.pending(post).find(waitsForChildren);
     // A custom resource often needs minutes, which is no sign that it waits for the hook.
-    const patienceMs = waitingFor?.live?.apiVersion.includes(".") ? Infinity : deadlockMs;
+    const patienceMs = waitingFor?.live?.apiVersion.includes(".") ? Infinity : suspectDeadlockAfterMs;
     const isStuck = waitingFor?.hasFailed || waitedMs >= Math.min(patienceMs, kind.deadlineMs);
     return next && isStuck ? [{ reason: "HookAwaitsChildren", event: next.event, child: next.target.ref }] : [];
   }
   if (after !== "done") return [findingOfHook(after, parent.object)];
   if (!isReady) return [];
-  await store.save({ phase: phaseOwing([]), failure: undefined });
+  await store.save({ phase: hookPhaseOwing([]), failure: undefined });
   return runner.check([...stepsOf("pre-delete", own, plan.order), ...stepsOf("post-delete", own, plan.order)]);
 }
 
 /** The children that may be written although this hook is pending. */
 function needsOf({ target }: DueHook, early: PassHooks["early"], plan: PassPlan): ReadonlySet<ObjectKey> {
-  const missing = [...childrenNamedBy(target, plan.targets, plan.order)].filter((key) => !plan.live.has(key));
+  const missing = [...childrenNeededByHook(target, plan.targets, plan.order)].filter((key) => !plan.live.has(key));
   const dependsOn = [...(target.dependsOn ?? []), ...missing, ...early];
   return membersBefore({ ...target, dependsOn }, plan.changes, plan.order);
 }

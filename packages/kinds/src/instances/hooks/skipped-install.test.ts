@@ -1,7 +1,7 @@
 import { createTarget } from "@slipway/deploy/engine";
 import { expect, test } from "vitest";
 import { annotated, fakePass, mounting, object, type Scene } from "../../../../../tests/support/fake-pass.ts";
-import { emptyHookRecord, type HookRecord, phaseOwing } from "../../record/hook-record.ts";
+import { emptyHookRecord, type HookRecord, hookPhaseOwing } from "../../record/hook-record.ts";
 import { findSkippedInstall } from "./skipped-install.ts";
 
 const hooks = Object.entries({ seed: "post-install", migrate: "pre-install,pre-upgrade", dump: "pre-delete" }).map(
@@ -9,7 +9,7 @@ const hooks = Object.entries({ seed: "post-install", migrate: "pre-install,pre-u
 );
 const copied = { inherited: { isSettling: true } };
 const skipped = { inherited: { isSettling: false, skippedInRun: 0 } };
-const upgrading = { ...skipped, run: 1, phase: phaseOwing(["pre-upgrade", "post-upgrade"]) };
+const upgrading = { ...skipped, run: 1, phase: hookPhaseOwing(["pre-upgrade", "post-upgrade"]) };
 
 /** The record is a saved one unless it is `copied`. */
 async function find(stored: Partial<HookRecord>, scene: Scene = {}, request?: string) {

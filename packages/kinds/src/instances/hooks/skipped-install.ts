@@ -7,11 +7,11 @@ import { formatReference } from "@slipway/objects";
 import { eventsOf, isForUpgrade } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import type { Finding } from "../../record/findings.ts";
-import { foreignUidsIn, phaseOwing } from "../../record/hook-record.ts";
+import { foreignUidsIn, hookPhaseOwing } from "../../record/hook-record.ts";
 import type { PassContext } from "../context.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { hasClaims } from "../restore/restored-claims.ts";
-import { type InstanceHooks, requestCommand } from "./instance-hooks.ts";
+import { hookRequestCommand, type InstanceHooks } from "./instance-hooks.ts";
 
 const installEvents = ["pre-install", "post-install"] as const;
 
@@ -30,7 +30,7 @@ export async function findSkippedInstall(
   if (isEmpty) await store.save({ inherited: { ...inherited, skippedInRun } });
   if (skippedInRun === undefined) return [];
   const owed = [...new Set([...installEvents, ...phase.owed])];
-  const install = store.request === "install" && { phase: phaseOwing(owed, foreignUidsIn(store.record)), done: [] };
+  const install = store.request === "install" && { phase: hookPhaseOwing(owed, foreignUidsIn(store.record)), done: [] };
   // While hooks are owed, a skip is meant for one of those.
   if (install || (store.request === "skip" && phase.is === "resting")) {
     await store.save({ inherited: { isSettling: inherited.isSettling }, ...install });
@@ -42,5 +42,5 @@ export async function findSkippedInstall(
     .filter(({ body }) => run === skippedInRun || !isForUpgrade(body));
   if (skipped.length === 0) return [];
   const hooks = listSome(skipped.map(({ ref }) => formatReference(ref)));
-  return [{ reason: "InstallSkipped", hooks, command: requestCommand("install", parent.object) }];
+  return [{ reason: "InstallSkipped", hooks, command: hookRequestCommand("install", parent.object) }];
 }

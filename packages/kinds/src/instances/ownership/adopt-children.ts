@@ -6,18 +6,23 @@ import { isHook, keyOf } from "@slipway/objects/facts";
 import { decodedDataOf } from "@slipway/objects/secrets";
 import { instanceLabel, seededAnnotation } from "../../definition/names.ts";
 import { type ReconcileOutcome, stalled } from "../../definition/outcome.ts";
-import { adoptionPatch, asAdopted, isMarkedFor } from "../../record/adoption-marks.ts";
+import { adoptionPatch, asAdopted, isMarkedForAdoption } from "../../record/adoption-marks.ts";
 import type { Findings } from "../../record/findings.ts";
 import { isManagedBy } from "../../record/owners.ts";
 import { resourceOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { describeOtherParent } from "../cluster/find-parent.ts";
-import { createContext, type PassContext } from "../context.ts";
+import { createPassContext, type PassContext } from "../context.ts";
 import { type PassPlan, planPass } from "../plan/plan-pass.ts";
 import { renderInstance } from "../render/render-instance.ts";
 import type { RenderRequest } from "../render/render-request.ts";
-import { isSecretOf, readSecret, saveSecret, secretWith } from "../secrets/generated-secret.ts";
-import { findSeeds, isUsedBy, type Seed } from "../secrets/seed-secret.ts";
+import {
+  generatedSecretWith,
+  isGeneratedSecretOf,
+  readGeneratedSecret,
+  saveGeneratedSecret,
+} from "../secrets/generated-secret.ts";
+import { findSecretSeeds, isValueUsedBy, type SecretSeed } from "../secrets/seed-secret.ts";
 import { findingOfRefusal } from "../status/refusals.ts";
 import { findingOfOutcome } from "../status/wording.ts";
 
@@ -28,7 +33,7 @@ export interface AdoptionPlan {
   readonly existing: readonly KubernetesObject[];
   /** The instance's generated Secret, as it is stored. */
   readonly secret: KubernetesObject | undefined;
-  readonly seeds: readonly Seed[];
+  readonly seeds: readonly SecretSeed[];
   /** All keys of `secret()`, as the generated Secret spells them. */
   readonly keys: readonly string[];
   /** The keys whose values are neither seeded nor in use. */
@@ -38,7 +43,7 @@ export interface AdoptionPlan {
 interface AdoptionOptions extends Pick<PassContext, "reader" | "checksCreations"> {
   readonly mayAdopt: (live: KubernetesObject) => boolean;
   /** The seeds that the user has chosen, which go before those that the render shows. @default none */
-  readonly seeds?: readonly Seed[] | undefined;
+  readonly seeds?: readonly SecretSeed[] | undefined;
 }
 
 /** The most renders of one adoption. Each render may show more children, because `observed` then finds those of the one before. */
@@ -52,11 +57,11 @@ export async function planAdoption(
 ): Promise<AdoptionPlan | ReconcileOutcome> {
   const { parent } = request;
   const stored = kind.state.definition.spec.creates.includes("secrets")
-    ? await readSecret(parent, kind)
+    ? await readGeneratedSecret(parent, kind)
     : { secret: undefined };
   if ("state" in stored) return stored;
   const chosen = textAt(stored.secret, "metadata", "annotations", seededAnnotation).split(",");
-  const children = request.cached.filter((each) => !isSecretOf(parent, each));
+  const children = request.cached.filter((each) => !isGeneratedSecretOf(parent, each));
   const objects = new Map<string, KubernetesObject | undefined>(children.map((each) => [keyOf(each), each]));
   const seeds = [...given];
   let values = decodedDataOf(stored.secret);
@@ -66,7 +71,7 @@ export async function planAdoption(
     const known = [...objects.values()].filter((each) => each !== undefined);
     const own = known.filter((each) => isManagedBy(parent, each) && !mayAdopt(each));
     const adopted = known.filter(mayAdopt);
-    const cached = [...own, ...adopted.map((each) => asAdopted(each, parent)), secretWith(parent, values)];
+    const cached = [...own, ...adopted.map((each) => asAdopted(each, parent)), generatedSecretWith(parent, values)];
     const rendered = await renderInstance({ ...request, cached }, kind);
     if ("state" in rendered) return withSources(rendered, seeds);
     if (Object.keys(rendered.generated).length > 0) {
@@ -80,7 +85,7 @@ export async function planAdoption(
     if (unread.some((body) => objects.get(keyOf(body)) !== undefined)) continue;
 
     const free = Object.entries(values).filter(
-      ([key, value]) => !chosen.includes(key) && !seeds.some((seed) => seed.key === key) && !isUsedBy(own, value),
+      ([key, value]) => !chosen.includes(key) && !seeds.some((seed) => seed.key === key) && !isValueUsedBy(own, value),
     );
     const secrets = bodies.flatMap((body) => {
       const live = objects.get(keyOf(body));
@@ -89,11 +94,11 @@ export async function planAdoption(
       const isInherited = isHook(body) && isHook(live) && !live.metadata.labels?.[instanceLabel];
       return adopted.includes(live) || isInherited ? [{ rendered: body, live }] : [];
     });
-    const found = findSeeds(Object.fromEntries(free), secrets);
+    const found = findSecretSeeds(Object.fromEntries(free), secrets);
     seeds.push(...found);
     if (found.length > 0) continue;
 
-    const context = createContext(request, rendered, kind, { reader, mayAdopt, checksCreations });
+    const context = createPassContext(request, rendered, kind, { reader, mayAdopt, checksCreations });
     const pass = await planPass(context);
     const existing = bodies.filter((body) => !isHook(body)).flatMap((body) => objects.get(keyOf(body)) ?? []);
     const [keys, newKeys] = [Object.keys(values), free.map(([key]) => key)];
@@ -105,7 +110,7 @@ export async function planAdoption(
 /** Makes the objects that are marked for the instance its children. The pass that this causes applies them. */
 export async function adoptChildren(context: PassContext): Promise<Findings> {
   const { parent, revision, cached, secrets, applied, onRead, kind, reader } = context;
-  const mayAdopt = (live: KubernetesObject): boolean => isMarkedFor(live, parent);
+  const mayAdopt = (live: KubernetesObject): boolean => isMarkedForAdoption(live, parent);
   const plan = await planAdoption({ parent, revision, cached, secrets, applied, onRead }, kind, { reader, mayAdopt });
   if ("state" in plan) return [findingOfOutcome(plan)];
   const refusal = findingOfRefusal(plan.pass, plan.context);
@@ -116,7 +121,7 @@ export async function adoptChildren(context: PassContext): Promise<Findings> {
     if (taken !== undefined)
       return [{ reason: "NotOwned", child: refOf(live), message: `${taken} Choose another name.` }];
   }
-  const secret = await saveSecret(parent, plan.secret, valuesOfSeeds(plan.seeds), kind);
+  const secret = await saveGeneratedSecret(parent, plan.secret, valuesOfSeeds(plan.seeds), kind);
   // Also without seeds: a cache that lacks those of `slipway kinds adopt` would replace the passwords.
   if (secret !== undefined) kind.children.wrote(secret);
   for (const live of marked) await kind.patchChild(refOf(live), adoptionPatch(live, parent), parent.fieldManager);
@@ -126,14 +131,14 @@ export async function adoptChildren(context: PassContext): Promise<Findings> {
 }
 
 /** Adds to a failed render where its secrets come from, because an adopted value may not fit the options of `secret`. */
-function withSources(outcome: ReconcileOutcome, seeds: readonly Seed[]): ReconcileOutcome {
+function withSources(outcome: ReconcileOutcome, seeds: readonly SecretSeed[]): ReconcileOutcome {
   if (outcome.reason !== "RenderFailed" || seeds.length === 0) return outcome;
   const sources = seeds.map(({ entry, secret }) => `${entry} in Secret/${secret}`).join(", ");
   const note = `In this adoption, secret() takes its values from ${sources}, so replace a value there.`;
   return { ...outcome, message: `${outcome.message} ${note}` };
 }
 
-export function valuesOfSeeds(seeds: readonly Seed[]): Readonly<Record<string, string>> {
+export function valuesOfSeeds(seeds: readonly SecretSeed[]): Readonly<Record<string, string>> {
   return Object.fromEntries(seeds.map(({ key, value }) => [key, value]));
 }
 

@@ -7,7 +7,7 @@ import { controllerRevisions } from "@slipway/controller/kinds";
 import type { KubernetesObject, ObjectRef } from "@slipway/objects";
 import { isOwnedBy } from "@slipway/objects/facts";
 import { kindsNamespace } from "../../definition/kind-definition.ts";
-import { controllerManager } from "../../definition/names.ts";
+import { controllerFieldManager } from "../../definition/names.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import { briefFaultMs } from "../timing.ts";
@@ -57,7 +57,7 @@ export async function ensureAnchor(instance: KubernetesObject, kind: RunningKind
     ownerReferences: [{ apiVersion: instance.apiVersion, kind: instance.kind, name, uid, controller: true }],
   };
   const anchor = { apiVersion: "apps/v1", kind: ref.kind, metadata, revision: 0, data: { format: 1 } };
-  await client.create(anchor, { fieldManager: controllerManager, signal });
+  await client.create(anchor, { fieldManager: controllerFieldManager, signal });
 }
 
 /** Replaces an anchor whose owner reference has a former version, because a kind may not patch it. */

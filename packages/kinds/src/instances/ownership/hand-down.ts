@@ -5,7 +5,7 @@ import { builtInScope, type KubernetesObject, objectsAt, textsAt } from "@slipwa
 import { refOf } from "@slipway/objects/cluster";
 import { metadataPatch } from "@slipway/objects/facts";
 import { kindDefinitionKind } from "../../definition/kind-definition.ts";
-import { controllerManager } from "../../definition/names.ts";
+import { controllerFieldManager } from "../../definition/names.ts";
 import { isWantedBy } from "../../record/children.ts";
 import { isManagedBy } from "../../record/owners.ts";
 import type { WrittenChildren } from "../apply/write-children.ts";
@@ -21,7 +21,7 @@ import type { PassContext } from "../context.ts";
 type Handover = "taken" | "listed" | "foreign";
 
 /** Takes over the objects that an instance above no longer renders. The next apply replaces their labels and owner. */
-export async function takeFromAbove(
+export async function takeOverFromAncestors(
   objects: readonly KubernetesObject[],
   { parent, kind }: PassContext,
 ): Promise<Handover> {
@@ -36,13 +36,13 @@ export async function takeFromAbove(
     );
     const operations = metadataPatch(object, { managedFields: value });
     const { childClient, signal } = kind.options;
-    await childClient.patch(refOf(object), operations, { fieldManager: controllerManager, signal });
+    await childClient.patch(refOf(object), operations, { fieldManager: controllerFieldManager, signal });
   }
   return "taken";
 }
 
 /** Whether an instance below `parent` may still take over a child that `parent` has dropped, or has just done so. */
-export async function mayMoveDown(
+export async function mayMoveToNested(
   child: KubernetesObject,
   { plan, readiness, context }: WrittenChildren,
 ): Promise<boolean> {

@@ -1,9 +1,9 @@
 import { controllerRef } from "@slipway/controller";
 import { expect, test } from "vitest";
-import { parentOf } from "../../record/parent.ts";
+import { instanceAsParent } from "../../record/parent.ts";
 import { isRestoredWith } from "../restore/field-managers.ts";
-import { secretWith } from "../secrets/generated-secret.ts";
-import { nextOwners, type OwnerAim } from "./next-owners.ts";
+import { generatedSecretWith } from "../secrets/generated-secret.ts";
+import { nextOwners, type WantedOwners } from "./next-owners.ts";
 
 const entry = { apiVersion: "v1", operation: "Update" };
 const instance = {
@@ -28,7 +28,7 @@ type Owners = (typeof other)[];
 type More = { instance?: object; child?: object; crd?: object; holder?: string };
 
 function scene(ownerReferences: Owners, more: More = {}) {
-  const parent = parentOf({ ...instance, metadata: { ...instance.metadata, ...more.instance } }, crd.name);
+  const parent = instanceAsParent({ ...instance, metadata: { ...instance.metadata, ...more.instance } }, crd.name);
   const fieldsV1 = { "f:metadata": { "f:ownerReferences": { 'k:{"uid":"crd"}': {} } } };
   const manager = `slipway-owner.v1.${more.holder ?? "app"}.child`;
   const managedFields = [
@@ -46,7 +46,7 @@ function scene(ownerReferences: Owners, more: More = {}) {
   return { parent, live: { apiVersion: "v1", kind: "ConfigMap", metadata } };
 }
 
-test.for<[string, OwnerAim, Owners, Owners | undefined, More?]>([
+test.for<[string, WantedOwners, Owners, Owners | undefined, More?]>([
   ["a child gains the CRD", "both", [app, other], [app, other, crd]],
   ["a held child needs no write", "both", [app, crd], undefined],
   ["a child without an owner gains none", "both", [], undefined],
@@ -80,7 +80,7 @@ test("the CRD of another cluster is no sign that a restored child belongs to som
 
 test("a generated Secret is held only if the server tracks its field managers", () => {
   const { parent } = scene([]);
-  const secret = secretWith(parent, {});
+  const secret = generatedSecretWith(parent, {});
   const ownersWith = (managedFields: (typeof entry & { manager: string })[]) =>
     nextOwners({ ...secret, metadata: { ...secret.metadata, ownerReferences: [app], managedFields } }, "both", parent, {
       ...crd,

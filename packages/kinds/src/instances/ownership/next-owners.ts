@@ -3,16 +3,16 @@ import { controllerRef } from "@slipway/controller";
 import { type ChildRecord, hasDeleteHooks, isKept, type Parent } from "@slipway/deploy/engine";
 import type { KubernetesObject, OwnerReference } from "@slipway/objects";
 import { isOwnedBy, managedFieldsOf } from "@slipway/objects/facts";
-import { findRecord, recordedChildren } from "../../record/children.ts";
+import { findChildRecord, recordedChildren } from "../../record/children.ts";
 import { isManagedBy } from "../../record/owners.ts";
 import { hasSecondOwner, ordinaryOwnersOf, secondOwnedFor } from "../../record/second-owner.ts";
-import { isSecretOf } from "../secrets/generated-secret.ts";
+import { isGeneratedSecretOf } from "../secrets/generated-secret.ts";
 
 /**
  * What the objects of an instance are to have as owners: the instance and, where a second owner is needed, the CRD; the
  * instance alone; or neither.
  */
-export type OwnerAim = "both" | "instance" | "orphan";
+export type WantedOwners = "both" | "instance" | "orphan";
 
 /** Whether some of an instance's objects must outlast the first moment of a foreground deletion. */
 export function usesSecondOwner(instance: KubernetesObject): boolean {
@@ -31,7 +31,7 @@ function lastOrderOf(instance: KubernetesObject): number {
 /** The owners that the next write gives an object, or `undefined` if it needs none. Reaching the aim takes at most two writes. */
 export function nextOwners(
   live: KubernetesObject,
-  aim: OwnerAim,
+  aim: WantedOwners,
   parent: Parent,
   crd: KubernetesObject,
 ): readonly OwnerReference[] | undefined {
@@ -40,12 +40,13 @@ export function nextOwners(
   const [owners, isOwned] = [ordinaryOwnersOf(live), isOwnedBy(instance, live)];
   // Kubernetes would keep removing the references to a CRD that is deleted in the foreground.
   const isPossible = aim === "both" && crd.metadata.deletionTimestamp === undefined && !isKept(live);
-  const wantsSecond = isPossible && needsSecondOwner(findRecord(instance, live), instance);
+  const wantsSecond = isPossible && needsSecondOwner(findChildRecord(instance, live), instance);
   if (!hasSecondOwner(live)) {
     // Kubernetes misses a child that a pass writes while the others are being orphaned.
     if (aim === "orphan" && isOwned) return owners.filter(({ uid }) => uid !== instance.metadata.uid);
     // On an object whose field managers were cleared, the server would not record for which instance it has the second owner.
-    const isTracked = isManagedBy(parent, live) || (isSecretOf(parent, live) && managedFieldsOf(live).length > 0);
+    const isTracked =
+      isManagedBy(parent, live) || (isGeneratedSecretOf(parent, live) && managedFieldsOf(live).length > 0);
     if (!wantsSecond || !isOwned || !isTracked) return undefined;
     const { name = "", uid = "" } = crd.metadata;
     return [...owners, { apiVersion: crd.apiVersion, kind: crd.kind, name, uid }];

@@ -7,12 +7,12 @@ import { giveOwner } from "@slipway/deploy/internal";
 import type { KubernetesObject, OwnerReference } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { metadataPatch } from "@slipway/objects/facts";
-import { controllerManager } from "../../definition/names.ts";
+import { controllerFieldManager } from "../../definition/names.ts";
 import { isManagedBy } from "../../record/owners.ts";
 import { hasSecondOwner } from "../../record/second-owner.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import { isRefusal } from "../cluster/faults.ts";
-import { confirmUndeleted } from "../cluster/spare-orphans.ts";
+import { isWriteRefusal } from "../cluster/faults.ts";
+import { confirmInstanceUndeleted } from "../cluster/spare-orphans.ts";
 import { renewAnchor } from "./anchor.ts";
 import { settleOwners } from "./second-owner.ts";
 
@@ -33,13 +33,13 @@ export async function renewOwners(
   let present: readonly KubernetesObject[] = [...objects];
   if (!present.some(isOutdated) || kind.failure !== undefined) return false;
   const unlessRefused = (error: unknown): undefined => {
-    if (!isRefusal(error)) throw error;
+    if (!isWriteRefusal(error)) throw error;
   };
   const renew = async (live: KubernetesObject): Promise<KubernetesObject> => {
     const owners = live.metadata.ownerReferences ?? [];
     if (!isManagedBy(parent, live) || isKept(live)) {
       const ownerReferences = owners.map((owner) => (isFormer(owner) ? { ...owner, apiVersion } : owner));
-      return kind.patchChild(refOf(live), metadataPatch(live, { ownerReferences }), controllerManager);
+      return kind.patchChild(refOf(live), metadataPatch(live, { ownerReferences }), controllerFieldManager);
     }
     const unowned = { ...live, metadata: { ...live.metadata, ownerReferences: owners.filter((it) => !isFormer(it)) } };
     const written = await giveOwner(unowned, parent, kind.options.childClient, kind.options);
@@ -48,7 +48,7 @@ export async function renewOwners(
   };
   // The anchor is not watched, so it goes first, while the children still show that there is work.
   if (metadata.deletionTimestamp === undefined) {
-    await confirmUndeleted(instance, kind); // a new anchor would hide an orphan deletion
+    await confirmInstanceUndeleted(instance, kind); // a new anchor would hide an orphan deletion
     await renewAnchor(instance, kind).catch(unlessRefused);
     // This try or an earlier one may have deleted it without a successor. It then comes back, or else the second owner goes.
     if (present.some(hasSecondOwner)) present = (await settleOwners(present, "both", parent, kind)).objects;

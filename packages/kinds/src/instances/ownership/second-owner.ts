@@ -15,10 +15,10 @@ import { formatKey } from "../../definition/names.ts";
 import type { Findings } from "../../record/findings.ts";
 import { hasSecondOwner, secondOwnerManagerOf } from "../../record/second-owner.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import { isRefusal } from "../cluster/faults.ts";
+import { isWriteRefusal } from "../cluster/faults.ts";
 import { isInstanceDeleted } from "../cluster/spare-orphans.ts";
 import { ensureAnchor, mayAnchor } from "./anchor.ts";
-import { nextOwners, type OwnerAim, usesSecondOwner } from "./next-owners.ts";
+import { nextOwners, usesSecondOwner, type WantedOwners } from "./next-owners.ts";
 
 interface Settled {
   /** The objects, in their state after the writes. */
@@ -66,7 +66,7 @@ function findingsOf(message: string | undefined): Findings {
 /** Gives objects the wanted owners. Without the anchor, none gets the second owner, because orphans could not be told from children. */
 export async function settleOwners(
   objects: readonly KubernetesObject[],
-  wanted: OwnerAim,
+  wanted: WantedOwners,
   parent: Parent,
   kind: RunningKind,
 ): Promise<Settled> {
@@ -93,7 +93,7 @@ export async function settleOwners(
 
 /** The message of a refusal. Any other error is thrown again. */
 function refusalIn(error: unknown): string {
-  if (isRefusal(error)) return error.message;
+  if (isWriteRefusal(error)) return error.message;
   throw error;
 }
 

@@ -2,12 +2,12 @@ import { createTarget } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { object, withMetadata } from "../../../../../tests/support/fake-pass.ts";
-import { entryAfter, withValidFingerprint } from "./applied-values.ts";
+import { childEntryAfterApply, withValidFingerprint } from "./applied-values.ts";
 
 const managedFields = [{ manager: "own", apiVersion: "v1", operation: "Apply", fieldsV1: { "f:data": { "f:a": {} } } }];
 const settings = (data: object) => object("ConfigMap/a", { data }, { managedFields });
 const entryOf = (body: KubernetesObject, live: KubernetesObject, more = {}, previous?: object) =>
-  entryAfter({ action: "create", target: createTarget(body), ...more }, live, previous as never, "own");
+  childEntryAfterApply({ action: "create", target: createTarget(body), ...more }, live, previous as never, "own");
 
 test.for<[string, KubernetesObject | undefined, boolean]>([
   ["is as it was applied", settings({ a: "1" }), true],

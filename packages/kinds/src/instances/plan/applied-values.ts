@@ -46,7 +46,7 @@ export function withValidFingerprint(
 }
 
 /** What to record about a child that is in its wanted state. */
-export function entryAfter(
+export function childEntryAfterApply(
   change: Change,
   live: KubernetesObject,
   previous: ChildEntry | undefined,

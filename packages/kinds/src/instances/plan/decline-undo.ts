@@ -3,17 +3,17 @@ import { type KubernetesObject, SlipwayError } from "@slipway/objects";
 import { listSome } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import type { Finding } from "../../record/findings.ts";
-import { revisionBeforeRestore, revisionFor } from "../../release/decide/assignment.ts";
-import { isPaused } from "../../release/stored/instance.ts";
+import { assignedRevisionOf, revisionBeforeRestore } from "../../release/decide/assignment.ts";
+import { isInstancePaused } from "../../release/stored/instance.ts";
 import type { KindRevisions } from "../../release/stored/revisions.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { appliedRevisionOf } from "../cause/pass-cause.ts";
-import { renderContext } from "../context.ts";
+import { renderOutsidePass } from "../context.ts";
 import { renderRequestFor } from "../render/render-request.ts";
 import { unmountCommand } from "../status/remedies.ts";
 import { preparePass } from "../targets.ts";
 import { unwatchedFinding } from "../timing.ts";
-import { weighRender } from "./weigh-render.ts";
+import { findRenderConsequences } from "./weigh-render.ts";
 
 export interface DeclinedUndo {
   /** The withdrawn revision, with which the instance's edits and repairs go on. */
@@ -26,12 +26,12 @@ export function dueReturnOf(
   instance: KubernetesObject,
   assigned: KindRevisions,
 ): Readonly<Record<"present" | "revision", Revision>> | undefined {
-  if (instance.metadata.deletionTimestamp || isPaused(instance)) return undefined;
+  if (instance.metadata.deletionTimestamp || isInstancePaused(instance)) return undefined;
   const { revisions, withdrawn, stable } = assigned;
   const applied = appliedRevisionOf(instance) || (revisionBeforeRestore(instance, assigned) ?? "");
   const [present, revision] = [revisions.get(applied), revisions.get(stable)];
   if (!present || !revision || !withdrawn.includes(present.name)) return undefined;
-  if (revisionFor(instance, assigned, [...revisions.keys()]) !== stable) return undefined;
+  if (assignedRevisionOf(instance, assigned, [...revisions.keys()]) !== stable) return undefined;
   return { present, revision };
 }
 
@@ -48,9 +48,9 @@ export async function declineUndo(
   const request = renderRequestFor(instance, revision, kind);
   if (request.cached.every((each) => mountsOf(each).length === 0)) return undefined;
   try {
-    const context = await renderContext(request, kind, { reader });
+    const context = await renderOutsidePass(request, kind, { reader });
     if ("state" in context) return undefined;
-    const { costs } = await weighRender(preparePass(context), context);
+    const { costs } = await findRenderConsequences(preparePass(context), context);
     const refused = costs.flatMap((each) => (each.verdict === "refused" && "mount" in each ? each.mount : []));
     if (refused.length === 0) return undefined;
     const facts = {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { dryRunPodOf, isNewRefusal } from "./dry-run-pod.ts";
+import { dryRunPodOf, isNewPodRefusal } from "./dry-run-pod.ts";
 
 test.each([
   ["memory is 1Gi", undefined, true],
@@ -7,7 +7,7 @@ test.each([
   ["memory is 1Gi", "[cpu is 2, memory is 1Gi]", false],
   ["[cpu is 2, memory is 1Gi]", "memory is 1Gi", true],
 ])("the refusal %j after %j is new: %s", (next, live, isNew) => {
-  expect(isNewRefusal(next, live)).toBe(isNew);
+  expect(isNewPodRefusal(next, live)).toBe(isNew);
 });
 
 test("a claim template gives the pod its volume, in place of one of the same name", () => {

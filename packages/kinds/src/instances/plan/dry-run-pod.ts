@@ -5,7 +5,7 @@ import { refOf } from "@slipway/objects/cluster";
 import { isCustom, podTemplatePath } from "@slipway/objects/facts";
 import type { PassPlan } from "./plan-pass.ts";
 
-export function changesTemplate(change: Change): boolean {
+export function changesPodTemplate(change: Change): boolean {
   const template = podTemplatePath(change.target.ref)?.join(".");
   if (!template) return false; // a Pod has had its own dry run
   if (change.action === "create" || change.action === "recreate") return true;
@@ -92,7 +92,7 @@ function withExistingReferences(
 }
 
 /** Whether a refusal has a word that the live template's lacks, apart from amounts and tags. Admission gives no codes to compare. */
-export function isNewRefusal(next: string, live: string | undefined): boolean {
+export function isNewPodRefusal(next: string, live: string | undefined): boolean {
   const wordsOf = (text: string): string[] => text.split(/\W+/).filter((word) => /^\D+$/.test(word));
   const known = new Set(wordsOf(live ?? ""));
   return wordsOf(next).some((word) => !known.has(word));

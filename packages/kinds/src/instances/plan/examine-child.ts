@@ -22,18 +22,18 @@ import {
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { appliedBy, formatSteps, hasStatusCode, leavesOf } from "@slipway/objects/facts";
-import { formerEntriesOf, withKeepMarkOf } from "../../record/adoption-marks.ts";
+import { adoptedManagedFieldsOf, withKeepMarkOf } from "../../record/adoption-marks.ts";
 import { withLiveTemplateGuards } from "../../record/keep-marks.ts";
 import { isForeignTo } from "../../record/owners.ts";
 import { findGiveUpProblem } from "../../render/given-up-fields.ts";
 import { causeOfChild } from "../cause/child-cause.ts";
 import { canCreateOnly } from "../cluster/create-only.ts";
-import { faultOf, isRetriedSilently, listingWith } from "../cluster/faults.ts";
+import { isRetriedSilently, listWithEitherClient, transientFaultOf } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 import type { ChildProblem } from "../status/refusals.ts";
 import { isJobDueAgain, runsAtEveryUpgrade, withPresentLabels } from "../workloads/job-runs.ts";
 import { examineKeepingLiveValues, findObstacleToReplacing } from "./immutable-fields.ts";
-import { regainsField } from "./pruned-fields.ts";
+import { regainsPrunedField } from "./pruned-fields.ts";
 import { withKeysOfOthers } from "./selector-keys.ts";
 
 /** A field that somebody else has changed, and that the pass sets back. */
@@ -114,7 +114,7 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
   const { body, note } = resized ?? { body: withLiveTemplateGuards(shared, present) };
   const wanted = { ...target, body: isAdopted ? withKeepMarkOf(present, body) : body };
   const recorded = withPresentLabels(entries.get(target.key), target, context);
-  const isOutdated = recorded?.fingerprint !== undefined && (await regainsField(wanted, present, context));
+  const isOutdated = recorded?.fingerprint !== undefined && (await regainsPrunedField(wanted, present, context));
   const entry = isOutdated ? { ...recorded, fingerprint: undefined } : recorded;
   const { direction, mayKeepValues } = causeOfChild({ target }, context);
   const change = await (mayKeepValues ? examineKeepingLiveValues : examine)(wanted, present, entry, {
@@ -130,7 +130,7 @@ async function examineOwn(target: Target, state: PassState, context: PassContext
     checksCreations,
     ignoresLiveMarks: true,
     adopts: true, // only objects with the parent's labels, or with consent, get this far
-    takesFrom: new Set(isAdopted ? formerEntriesOf(present, parent).map(({ manager }) => manager) : []),
+    takesFrom: new Set(isAdopted ? adoptedManagedFieldsOf(present, parent).map(({ manager }) => manager) : []),
     claimRightsAdvice,
     mayRecreate: () => false,
     hasOnlyMarks: true,
@@ -181,7 +181,7 @@ function planningClient(
   const cached = live.get(key);
   let unread = cached;
   const judge = (error: unknown): never => {
-    const fault = hasStatusCode(error, 409) ? undefined : faultOf(error);
+    const fault = hasStatusCode(error, 409) ? undefined : transientFaultOf(error);
     if (fault === "outage" || fault === "authorization") throw new Interruption(fault, { cause: error });
     onRefusal(error);
     throw error;
@@ -204,7 +204,7 @@ function planningClient(
       return present;
     },
     list: (kind, options) =>
-      listingWith(reader, client)(kind, options).catch((error) =>
+      listWithEitherClient(reader, client)(kind, options).catch((error) =>
         hasStatusCode(error, 403) ? Promise.reject(error) : judge(error),
       ),
     apply: (object, options) => client.apply(object, options).catch(judge),
@@ -220,7 +220,7 @@ function planningClient(
  * Leaves a chart's object as it is while its new output is postponed, unless it needs a repair. The earlier output is not
  * stored, so a repair uses the present one.
  */
-export function unlessPostponed(child: ExaminedChild, state: PassState, context: PassContext): ExaminedChild {
+export function unlessChartPostponed(child: ExaminedChild, state: PassState, context: PassContext): ExaminedChild {
   const { action, target } = child.change;
   if (!context.rendered.charts?.isPostponed || !target.isOfHelmConstruct || action === "unchanged") return child;
   const [live, entry] = [state.live.get(target.key), state.entries.get(target.key)];

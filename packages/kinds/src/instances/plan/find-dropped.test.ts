@@ -11,7 +11,7 @@ import {
   type Scene,
   withMetadata,
 } from "../../../../../tests/support/fake-pass.ts";
-import { findDropped } from "./find-dropped.ts";
+import { findDroppedChildren } from "./find-dropped.ts";
 
 const old = child(object("ConfigMap/old"));
 const claim = child(object("PersistentVolumeClaim/data"));
@@ -19,7 +19,7 @@ const consent = { "slipway/prune": "true" };
 
 function find(scene: Scene, hooks: readonly KubernetesObject[] = []) {
   const [targets, hookTargets] = [scene.wanted ?? [], hooks].map((all) => all.map((each) => createTarget(each)));
-  return findDropped({ targets, hooks: hookTargets } as never, fakePass({ by: ["revision"], ...scene }));
+  return findDroppedChildren({ targets, hooks: hookTargets } as never, fakePass({ by: ["revision"], ...scene }));
 }
 
 test.for<[string, KubernetesObject, Scene, string | undefined]>([

@@ -1,4 +1,4 @@
-/** Finds the children that a render no longer has, and the facts by which `decideDropped` judges them. */
+/** Finds the children that a render no longer has, and the facts by which `decideDroppedChild` judges them. */
 
 import { checkRevisionLimit, isKept } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectRef } from "@slipway/objects";
@@ -6,20 +6,20 @@ import { refOf } from "@slipway/objects/cluster";
 import { keyOf } from "@slipway/objects/facts";
 import { hookRunOf, isOfRenamedRun, isOfVerification } from "../../record/hook-run.ts";
 import { hasLabelsOf, isManagedBy } from "../../record/owners.ts";
-import { mayVary } from "../../render/read-record.ts";
+import { mayRenderVary } from "../../render/read-record.ts";
 import { claimKind } from "../cache/resources.ts";
 import { isByNewCode } from "../cause/child-cause.ts";
 import { isByRevision } from "../cause/pass-cause.ts";
-import { mayUnmount } from "../consequences/claims.ts";
+import { allowsUnmounting } from "../consequences/claims.ts";
 import { findDataToKeep, withoutClaimTemplates } from "../consequences/find-data.ts";
 import { findPassedClaims, type PassedClaims } from "../consequences/passed-claims.ts";
 import type { PassContext } from "../context.ts";
-import { isProvisional } from "../render/extent.ts";
+import { isProvisionalRender } from "../render/extent.ts";
 import type { PreparedPass } from "../targets.ts";
-import { type DropDecision, type DropFacts, decideDropped } from "./prune-rules.ts";
+import { type DroppedChildFacts, decideDroppedChild, type PruneDecision } from "./prune-rules.ts";
 
 /** A child that is no longer wanted. */
-export interface DroppedChild extends Pick<DropDecision, "prune" | "sparesData">, PassedClaims {
+export interface DroppedChild extends Pick<PruneDecision, "prune" | "sparesData">, PassedClaims {
   readonly ref: ObjectRef;
   readonly live: KubernetesObject;
   /** Whether the child stays until the `post-upgrade` hooks have passed, so that an undo still finds it. */
@@ -30,12 +30,12 @@ export interface DroppedChild extends Pick<DropDecision, "prune" | "sparesData">
  * Finds the children that are no longer rendered. A child needs both the labels and the manager, because labels get
  * copied to other objects.
  */
-export async function findDropped(
+export async function findDroppedChildren(
   { targets, hooks }: PreparedPass,
   context: PassContext,
 ): Promise<{ readonly dropped: readonly DroppedChild[]; readonly tooMany: string | undefined }> {
   const { parent, cached, recorded, cause, kind } = context;
-  if (isProvisional(context.rendered)) return { dropped: [], tooMany: undefined };
+  if (isProvisionalRender(context.rendered)) return { dropped: [], tooMany: undefined };
   const wanted = new Set(targets.map(({ key }) => key));
   const hookKeys = new Set(hooks.map(({ key }) => key));
   const children = cached
@@ -48,11 +48,15 @@ export async function findDropped(
   const examined = children
     .filter((live) => !wanted.has(keyOf(live)) && !isKept(live))
     // Consent to unmount a claim deletes nothing, even if the claim is marked to be pruned.
-    .filter((live) => live.kind !== claimKind.kind || !mayUnmount(refOf(live), [...bodies, live], context))
+    .filter((live) => live.kind !== claimKind.kind || !allowsUnmounting(refOf(live), [...bodies, live], context))
     .map(async (live): Promise<DroppedChild> => {
       const child = recorded.get(keyOf(live));
       const passed = await findPassedClaims(live, bodies, context);
-      const { prune, sparesData } = decideDropped({ ...passed, ...dropFactsOf(live, context), others: "ready" });
+      const { prune, sparesData } = decideDroppedChild({
+        ...passed,
+        ...droppedChildFactsOf(live, context),
+        others: "ready",
+      });
       if (isByRevision(cause) && prune === "WhenReady" && child !== undefined && child.prune === undefined)
         byRevision += 1;
       // An earlier edit, a successor or a hook's successor need not wait for the verdict on the code.
@@ -67,19 +71,19 @@ export async function findDropped(
 }
 
 /** What is known about a dropped child before the pass has written anything. */
-export function dropFactsOf(live: KubernetesObject, context: PassContext): Omit<DropFacts, "others"> {
+export function droppedChildFactsOf(live: KubernetesObject, context: PassContext): Omit<DroppedChildFacts, "others"> {
   const { cause, recorded, rendered } = context;
   const isUnlisted = rendered.unlisted?.has(live.metadata.uid) === true;
-  return { live, recorded: recorded.get(keyOf(live)), cause, readsCluster: mayVary(rendered.reads), isUnlisted };
+  return { live, recorded: recorded.get(keyOf(live)), cause, readsCluster: mayRenderVary(rendered.reads), isUnlisted };
 }
 
 /** Decides whether a dropped child goes. The search for data takes requests, so it is made only where its result decides. */
-export async function examineDropped(
-  facts: DropFacts & PassedClaims,
+export async function examineDroppedChild(
+  facts: DroppedChildFacts & PassedClaims,
   context: PassContext,
-): Promise<DropDecision & Pick<DropFacts, "data">> {
-  const decision = decideDropped(facts);
-  if (!decision.goes || decideDropped({ ...facts, data: { fact: "", isCertain: true } }).goes) return decision;
+): Promise<PruneDecision & Pick<DroppedChildFacts, "data">> {
+  const decision = decideDroppedChild(facts);
+  if (!decision.goes || decideDroppedChild({ ...facts, data: { fact: "", isCertain: true } }).goes) return decision;
   const data = await findDataToKeep(facts.hasPassedClaims ? withoutClaimTemplates(facts.live) : facts.live, context);
-  return { ...decideDropped({ ...facts, data }), data };
+  return { ...decideDroppedChild({ ...facts, data }), data };
 }

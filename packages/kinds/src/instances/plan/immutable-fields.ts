@@ -24,7 +24,7 @@ import {
 import { causeOfChild } from "../cause/child-cause.ts";
 import { findDataToKeep, withoutClaimTemplates } from "../consequences/find-data.ts";
 import type { PassContext } from "../context.ts";
-import type { Obstacle, Replacement } from "../status/refusals.ts";
+import type { ChildReplacement, ReplacementObstacle } from "../status/refusals.ts";
 
 /** Examines a child with the live values that it can keep. Whether the others can change is left to the server. */
 export async function examineKeepingLiveValues(
@@ -78,10 +78,10 @@ function isSetByOthers({ path, before, after }: ImmutableDifference, live: Kuber
 
 /** What keeps a child from being replaced, if anything does. A Job's own claims go with it only by a tenant's edit. */
 export async function findObstacleToReplacing(
-  change: Replacement,
+  change: ChildReplacement,
   { isAdopted, wanted }: { readonly isAdopted: boolean; readonly wanted: readonly KubernetesObject[] },
   context: PassContext,
-): Promise<Obstacle | undefined> {
+): Promise<ReplacementObstacle | undefined> {
   const { target, consented } = change;
   const [live, isRerun] = [withoutClaimTemplates(change.live), consented && isJob(target.ref)];
   if (isRerun && causeOfChild(change, context).isTenants) return undefined;

@@ -3,19 +3,19 @@ import type { Target } from "@slipway/deploy";
 import { listClaims } from "@slipway/deploy/engine";
 import { type KubernetesObject, memberAt, objectAt } from "@slipway/objects";
 import type { Findings } from "../../record/findings.ts";
-import type { Cost } from "../consequences/verdicts.ts";
+import type { JudgedConsequence } from "../consequences/verdicts.ts";
 
 /** On a StatefulSet that keeps its replicas: the replicas that its render asks for. */
 const renderedAnnotation = "slipway/rendered-replicas";
 
-type Scaling = Extract<Cost, { readonly reason: "ClaimsScaledAway" }>;
+type Scaling = Extract<JudgedConsequence, { readonly reason: "ClaimsScaledAway" }>;
 
-export function keptScalings(costs: readonly Cost[]): readonly Scaling[] {
+export function keptScalings(costs: readonly JudgedConsequence[]): readonly Scaling[] {
   return costs.filter((each): each is Scaling => each.reason === "ClaimsScaledAway" && each.verdict !== "said");
 }
 
 /** Whether an earlier change has asked for as few replicas. A later edit or revision then has not asked for that loss. */
-export function isAlreadyKept(live: KubernetesObject, wanted: number): boolean {
+export function areReplicasAlreadyKept(live: KubernetesObject, wanted: number): boolean {
   return wanted >= Number(live.metadata.annotations?.[renderedAnnotation]);
 }
 
@@ -28,7 +28,7 @@ export function withLiveReplicas(target: Target, live: KubernetesObject, { from,
   return { ...target, body: { ...target.body, metadata: { ...metadata, annotations }, spec } };
 }
 
-export function findKeptReplicas(costs: readonly Cost[]): Findings {
+export function findKeptReplicas(costs: readonly JudgedConsequence[]): Findings {
   return keptScalings(costs).map(({ ref: child, claims, from, to }) => ({
     reason: "ReplicasKept",
     child,

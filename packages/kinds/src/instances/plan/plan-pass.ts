@@ -3,13 +3,13 @@ import { mapBounded, orderTargets, type RecordEntry } from "@slipway/deploy/engi
 import { formatObjectKey, type ObjectKey } from "@slipway/objects";
 import { isCompleteJob, isNamespace, keyOf } from "@slipway/objects/facts";
 import { type LiveObjects, toRecordEntry } from "../../record/children.ts";
-import { faultOf } from "../cluster/faults.ts";
-import type { Cost } from "../consequences/verdicts.ts";
+import { transientFaultOf } from "../cluster/faults.ts";
+import type { JudgedConsequence } from "../consequences/verdicts.ts";
 import type { PassContext } from "../context.ts";
-import type { ChildProblem, Refusal } from "../status/refusals.ts";
-import { deploySetOf, type PreparedPass, prepareIfValid } from "../targets.ts";
-import { requestValues, type UniqueRequest } from "../unique/request-values.ts";
-import type { Checksums } from "../workloads/config-sources.ts";
+import type { ChildProblem, RenderRefusal } from "../status/refusals.ts";
+import { deploySetOf, type PreparedPass, preparePassIfValid } from "../targets.ts";
+import { requestUniqueValues, type UniqueValueRequest } from "../unique/request-values.ts";
+import type { ConfigChecksums } from "../workloads/config-sources.ts";
 import { followConfig } from "../workloads/follow-config.ts";
 import { findUsedByPods } from "../workloads/pods.ts";
 import { withValidFingerprint } from "./applied-values.ts";
@@ -19,27 +19,27 @@ import {
   type ExaminedChild,
   examineChild,
   type PassState,
-  unlessPostponed,
+  unlessChartPostponed,
 } from "./examine-child.ts";
-import { type DroppedChild, findDropped } from "./find-dropped.ts";
+import { type DroppedChild, findDroppedChildren } from "./find-dropped.ts";
 import { keptScalings, withLiveReplicas } from "./keep-replicas.ts";
 import { findQuotaRoom } from "./quota-room.ts";
-import { weighRender } from "./weigh-render.ts";
+import { findRenderConsequences } from "./weigh-render.ts";
 
 export interface PassPlan extends PreparedPass {
   /** Why nothing may be written, if that is so. The plan then has no changes. */
-  readonly refusal?: Refusal | undefined;
+  readonly refusal?: RenderRefusal | undefined;
   readonly problems: readonly ChildProblem[];
   readonly changes: readonly Change[];
   /** The new children whose names were free a while ago, and have not been read since. */
   readonly unread: ReadonlySet<ObjectKey>;
   /** For each workload that follows live configuration, the checksums to record once it is applied. */
-  readonly followed: ReadonlyMap<ObjectKey, Checksums>;
+  readonly followed: ReadonlyMap<ObjectKey, ConfigChecksums>;
   /** The requests for the unique values of the wanted children. */
-  readonly requests: readonly UniqueRequest[];
+  readonly requests: readonly UniqueValueRequest[];
   readonly dropped: readonly DroppedChild[];
   /** The consequences of the change, which a refused plan has too. */
-  readonly costs: readonly Cost[];
+  readonly costs: readonly JudgedConsequence[];
   readonly drift: readonly Drift[];
   readonly live: LiveObjects;
   readonly entries: ReadonlyMap<ObjectKey, RecordEntry>;
@@ -53,15 +53,19 @@ export interface PassPlan extends PreparedPass {
 export async function planPass(context: PassContext): Promise<PassPlan> {
   const live = new Map(context.cached.map((object) => [keyOf(object), object]));
   const entries = entriesOf(context, live);
-  const refuse = (refusal: Refusal, costs: readonly Cost[] = [], problems: readonly ChildProblem[] = []): PassPlan => {
+  const refuse = (
+    refusal: RenderRefusal,
+    costs: readonly JudgedConsequence[] = [],
+    problems: readonly ChildProblem[] = [],
+  ): PassPlan => {
     const none = { targets: [], hooks: [], changes: [], requests: [], dropped: [], costs, drift: [] };
     const order = orderTargets([], new Map(), undefined);
     return { ...none, refusal, problems, order, live, entries, unread: new Set(), followed: new Map() };
   };
-  const prepared = prepareIfValid(context);
+  const prepared = preparePassIfValid(context);
   if (prepared.invalid !== undefined) return refuse({ is: "invalid", reason: prepared.invalid });
   const { targets, hooks, order } = prepared;
-  const { dropped, tooMany } = await findDropped(prepared, context);
+  const { dropped, tooMany } = await findDroppedChildren(prepared, context);
 
   const absentNamespaces = targets.filter(({ key, ref }) => isNamespace(ref) && !live.has(key));
   const state: PassState = {
@@ -74,9 +78,9 @@ export async function planPass(context: PassContext): Promise<PassPlan> {
   };
   const { followed, ...restarting } = await followConfig(targets, live, context);
   const examine = (target: Target): Promise<ExaminedChild> =>
-    examineChild(target, state, context).then((child) => unlessPostponed(child, state, context));
+    examineChild(target, state, context).then((child) => unlessChartPostponed(child, state, context));
   const examined = await mapBounded(restarting.targets, context.concurrency, examine);
-  const { costs, gained } = await weighRender(prepared, context, {
+  const { costs, gained } = await findRenderConsequences(prepared, context, {
     changes: examined.map(({ change }) => change),
     dropped,
   });
@@ -91,9 +95,9 @@ export async function planPass(context: PassContext): Promise<PassPlan> {
     const [target, present] = [restarting.targets[index], live.get(formatObjectKey(scaling.ref))];
     if (target && present) examined[index] = await examine(withLiveReplicas(target, present, scaling));
   }
-  const [children, requests]: [ExaminedChild[], UniqueRequest[]] = [[], []];
+  const [children, requests]: [ExaminedChild[], UniqueValueRequest[]] = [[], []];
   for (const child of context.checksCreations ? await excuseSwaps(examined, live, dropped, context) : examined) {
-    const own = await requestValues(child.change, live.get(child.change.target.key), child.problem, context);
+    const own = await requestUniqueValues(child.change, live.get(child.change.target.key), child.problem, context);
     requests.push(...own.requests);
     children.push(own.problem === undefined ? child : blockedChild(own.problem));
   }
@@ -119,7 +123,7 @@ async function excuseSwaps(
   dropped: readonly DroppedChild[],
   context: PassContext,
 ): Promise<readonly ExaminedChild[]> {
-  if (children.every(({ problem }) => faultOf(problem?.error) !== "quota")) return children;
+  if (children.every(({ problem }) => transientFaultOf(problem?.error) !== "quota")) return children;
   const used = await findUsedByPods(dropped, context);
   const free = dropped.filter((child) => child.prune !== "AfterNextChange" && !used.has(child.live));
   const missing = children.flatMap(({ change: { target } }) => (live.has(target.key) ? [] : [target.ref]));

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { type DropFacts, decideDropped, hadDependents } from "./prune-rules.ts";
+import { type DroppedChildFacts, decideDroppedChild, hadDependents } from "./prune-rules.ts";
 
 const object = (kind: string, annotations = {}) => ({ apiVersion: "v1", kind, metadata: { annotations } });
 const marked = (kind: string) => object(kind, { "slipway/prune": "true" });
 const causeBy = (...by: string[]) => ({ by: new Set(by), isFirst: false, isWholeRender: true }) as never;
 const data = { fact: "it owns a claim", isCertain: true };
-const usual: DropFacts = {
+const usual: DroppedChildFacts = {
   live: object("Service"),
   recorded: {},
   cause: causeBy(),
@@ -14,7 +14,7 @@ const usual: DropFacts = {
   others: "ready",
 };
 
-test.for<[Partial<DropFacts>, string]>([
+test.for<[Partial<DroppedChildFacts>, string]>([
   [{ cause: causeBy("tenant"), data, others: "waiting" }, "Now goes: an edit"],
   [{ cause: causeBy("tenant"), data, others: "over quota" }, "Now goes: an edit"],
   [{ cause: causeBy("tenant"), isNeeded: true }, "Now stays: another child still needs it"],
@@ -54,7 +54,7 @@ test.for<[Partial<DropFacts>, string]>([
   [{ live: marked("Namespace"), recorded: { prune: "Now", awaitsEmpty: true } }, "Now goes"],
   [{ live: marked("Namespace"), recorded: { prune: "AfterNextChange" }, cause: causeBy("tenant") }, "WhenReady goes"],
 ])("%o: %s", ([facts, expected]) => {
-  const { prune, goes, why } = decideDropped({ ...usual, ...facts });
+  const { prune, goes, why } = decideDroppedChild({ ...usual, ...facts });
   expect(`${prune} ${goes ? "goes" : "stays"}: ${why}`).toContain(expected);
 });
 

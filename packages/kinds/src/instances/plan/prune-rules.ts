@@ -3,13 +3,13 @@
 import { type ChildRecord, hasPruneConsent, isKept } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectKey } from "@slipway/objects";
 import type { FoundData } from "../../record/children.ts";
-import { type Cause, isAskedFor, isByRevision, isByTenantAlone } from "../cause/pass-cause.ts";
+import { isByEditOrRevision, isByRevision, isByTenantAlone, type PassCause } from "../cause/pass-cause.ts";
 
-export interface DropFacts {
+export interface DroppedChildFacts {
   readonly live: KubernetesObject;
   /** What the previous pass has recorded. A child that an interrupted pass or a restore has made has no record. */
   readonly recorded: Pick<ChildRecord, "prune" | "sparesData" | "awaitsEmpty"> | undefined;
-  readonly cause: Cause;
+  readonly cause: PassCause;
   /** Whether a changed list alone has dropped the child. */
   readonly isUnlisted: boolean;
   /** Whether the input depends on more than the parent's spec and code. */
@@ -22,7 +22,7 @@ export interface DropFacts {
   readonly awaitsHooks?: boolean | undefined;
   /** Whether the child is an Ingress or a route, and a new route does not work yet. @default false */
   readonly awaitsRoute?: boolean | undefined;
-  /** Whether a wanted child may still take this one over, or waits for it to finish. @default false */
+  /** Whether the dropped child is still in use, such as a running Job, or an object that a nested instance may take over. @default false */
   readonly isNeeded?: boolean | undefined;
   /** Whether a wanted child may have depended on this one, so that its old pods may still call it. @default false */
   readonly hadDependents?: boolean | undefined;
@@ -32,7 +32,7 @@ export interface DropFacts {
   readonly data?: FoundData | undefined;
 }
 
-export interface DropDecision {
+export interface PruneDecision {
   readonly goes: boolean;
   /** Why the child goes or stays, as a clause that follows "because". */
   readonly why: string;
@@ -43,12 +43,12 @@ export interface DropDecision {
   readonly awaitsEmpty?: true;
 }
 
-export function decideDropped(facts: DropFacts): DropDecision {
+export function decideDroppedChild(facts: DroppedChildFacts): PruneDecision {
   const { live, others, isUnlisted, makesRoom = false, data } = facts;
   const isNamespace = live.apiVersion === "v1" && live.kind === "Namespace";
   const schedule = isNamespace ? scheduleOfNamespace(facts) : scheduleOf(facts);
-  const stays = (why: string): DropDecision => ({ ...schedule, goes: false, why });
-  const goes = (why: string): DropDecision => ({ ...schedule, goes: true, why });
+  const stays = (why: string): PruneDecision => ({ ...schedule, goes: false, why });
+  const goes = (why: string): PruneDecision => ({ ...schedule, goes: true, why });
   const isTenantsWish = mayLoseData(schedule);
 
   if (isKept(live)) return stays("it is never pruned");
@@ -76,21 +76,21 @@ export function hadDependents(dropped: ChildRecord | undefined, wanted: readonly
   return dropped.prune !== undefined || wanted.some((each) => (each?.order ?? 0) > (dropped.order ?? 0));
 }
 
-type Schedule = Omit<DropDecision, "goes" | "why">;
+type Schedule = Omit<PruneDecision, "goes" | "why">;
 
 /** When a Namespace is pruned. One that version 0.1 could not prune waits for the next change, because an upgrade deletes nothing. */
-function scheduleOfNamespace(facts: DropFacts): Schedule {
+function scheduleOfNamespace(facts: DroppedChildFacts): Schedule {
   const isLeft = facts.recorded?.prune !== undefined && facts.recorded.awaitsEmpty !== true;
-  if (isLeft && !isAskedFor(facts.cause)) return { prune: "AfterNextChange", sparesData: false };
+  if (isLeft && !isByEditOrRevision(facts.cause)) return { prune: "AfterNextChange", sparesData: false };
   return { ...scheduleOf(facts), awaitsEmpty: true };
 }
 
-function scheduleOf({ recorded, cause, isUnlisted, readsCluster, heir }: DropFacts): Schedule {
+function scheduleOf({ recorded, cause, isUnlisted, readsCluster, heir }: DroppedChildFacts): Schedule {
   const at = (prune: Schedule["prune"], sparesData = false): Schedule => ({ prune, sparesData });
   if (isUnlisted) return at("Now", true);
-  if (recorded === undefined) return at(readsCluster && !isAskedFor(cause) ? "AfterNextChange" : "WhenReady");
+  if (recorded === undefined) return at(readsCluster && !isByEditOrRevision(cause) ? "AfterNextChange" : "WhenReady");
   if (recorded.prune === "Now") return at("Now", recorded.sparesData);
-  if (!isAskedFor(cause)) return at(recorded.prune ?? "AfterNextChange");
+  if (!isByEditOrRevision(cause)) return at(recorded.prune ?? "AfterNextChange");
   if (isByRevision(cause) && heir !== undefined) return at("Now", true);
   if (isByRevision(cause) || recorded.prune !== undefined) return at("WhenReady");
   return at("Now", !isByTenantAlone(cause));

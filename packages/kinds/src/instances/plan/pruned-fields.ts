@@ -12,7 +12,7 @@ import type { PassContext } from "../context.ts";
 import { unwatchedFinding } from "../timing.ts";
 
 /** Whether an apply would now store a field that the child lacks. Only a child that lacks one costs a dry run. */
-export async function regainsField(
+export async function regainsPrunedField(
   target: Target,
   live: KubernetesObject | undefined,
   { client, parent, signal }: PassContext,

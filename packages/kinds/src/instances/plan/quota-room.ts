@@ -1,6 +1,6 @@
 import type { ApiResource, ObjectRef } from "@slipway/objects";
 import { resourceOf } from "../cache/resources.ts";
-import { quotaOf } from "../cluster/faults.ts";
+import { exceededQuotaOf } from "../cluster/faults.ts";
 import type { ChildProblem } from "../status/refusals.ts";
 
 /**
@@ -14,7 +14,7 @@ export function findQuotaRoom<Dropped extends { readonly ref: ObjectRef }>(
   kinds: readonly ApiResource[],
 ): readonly Dropped[] {
   const { group, kind, namespace } = target.ref;
-  const { used, limits } = quotaOf(error);
+  const { used, limits } = exceededQuotaOf(error);
   const resource = resourceOf(target.ref, kinds)?.resource;
   const counters = [resource, `count/${resource}${group === "" ? "" : `.${group}`}`];
   const isAlike = (ref: ObjectRef): boolean => ref.group === group && ref.kind === kind && ref.namespace === namespace;

@@ -4,10 +4,10 @@ import type { Target } from "@slipway/deploy";
 import { describeProblem } from "@slipway/deploy/engine";
 import { ApiStatusError, builtInScope, dns1035Label, groupOf, type KubernetesObject } from "@slipway/objects";
 import type { Finding } from "../../record/findings.ts";
-import { faultOf } from "../cluster/faults.ts";
+import { transientFaultOf } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { describeError } from "../status/refusals.ts";
-import { prepareIfValid } from "../targets.ts";
+import { describeRequestError } from "../status/refusals.ts";
+import { preparePassIfValid } from "../targets.ts";
 
 /**
  * The longest name that suits every kind. A StatefulSet's pods have its name and a hash in one label, and a CronJob's
@@ -21,7 +21,7 @@ const suitsAll = (name: string): boolean => name.length <= safeLength && dns1035
  * Finds out by dry runs whether a child cannot take a new instance's name. A name that suits every built-in kind needs
  * them only for custom children.
  */
-export async function refuseName(context: PassContext): Promise<Finding | undefined> {
+export async function refuseInstanceName(context: PassContext): Promise<Finding | undefined> {
   const { parent, cached, recorded, rendered } = context;
   if (cached.length > 0 || recorded.size > 0) return undefined;
   const { name = "" } = parent.object.metadata;
@@ -30,7 +30,7 @@ export async function refuseName(context: PassContext): Promise<Finding | undefi
     (own.includes(name) && (!suitsAll(own) || builtInScope({ group: groupOf(apiVersion), kind }) === undefined));
   // The render has checked that these are objects.
   if (!rendered.children.some(({ value }) => isDoubtful(value.toJSON() as KubernetesObject))) return undefined;
-  const { targets, hooks } = prepareIfValid(context);
+  const { targets, hooks } = preparePassIfValid(context);
   for (const target of [...targets, ...hooks].filter(({ body }) => isDoubtful(body))) {
     const message = await findNameProblem(target, name, context);
     if (message !== undefined) return { reason: "NameUnusable", message };
@@ -50,12 +50,12 @@ async function findNameProblem(target: Target, name: string, context: PassContex
     const fact = `its pods can be created only if its name has at most ${safeLength} characters`;
     return isLong && ref.name.includes(name) ? describeProblem(target, ref, fact) : undefined;
   }
-  if (faultOf(error) === "outage" && !suitsAll(name)) throw error;
+  if (transientFaultOf(error) === "outage" && !suitsAll(name)) throw error;
   const causes = ApiStatusError.isApiStatusError(error) ? (error.status.details?.causes ?? []) : [];
   // A name also goes into labels, and into the names of containers and ports.
   const unsafe = [name, ref.name].filter((each) => each.includes(name) && !suitsAll(each));
   const isAboutName = causes.some(({ field, message = "" }) =>
     field === "metadata.name" ? ref.name.includes(name) : unsafe.some((each) => message.includes(`"${each}`)),
   );
-  return isAboutName ? describeError(target, error) : undefined;
+  return isAboutName ? describeRequestError(target, error) : undefined;
 }

@@ -2,7 +2,7 @@ import { createTarget } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { annotated, child, fakePass, mounting, object, type Scene } from "../../../../../tests/support/fake-pass.ts";
-import { weighRender } from "./weigh-render.ts";
+import { findRenderConsequences } from "./weigh-render.ts";
 
 const claim = (name: string, phase = "Bound") => object(`PersistentVolumeClaim/${name}`, { status: { phase } });
 const [web, moved] = [mounting("Deployment/web", "shop-data"), mounting("Deployment/web", "other")];
@@ -57,7 +57,10 @@ test.for<[string, KubernetesObject[], Scene, "mounted" | "lost" | "refused"]>([
   ],
 ])("the data after %s", async ([, wanted, scene, expected]) => {
   const pass = fakePass({ by: ["revision"], cached: [child(web)], cluster: [claim("shop-data")], ...scene });
-  const { costs } = await weighRender({ targets: wanted.map((it) => createTarget(it)), hooks: [] } as never, pass);
+  const { costs } = await findRenderConsequences(
+    { targets: wanted.map((it) => createTarget(it)), hooks: [] } as never,
+    pass,
+  );
   const isRefused = costs.some(({ verdict }) => verdict === "refused");
   expect(isRefused ? "refused" : costs.length > 0 ? "lost" : "mounted").toBe(expected);
 });

@@ -11,28 +11,28 @@ import { formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { isWorkload, keyOf } from "@slipway/objects/facts";
 import { decodedDataOf } from "@slipway/objects/secrets";
 import { restoredRecordOf } from "../../record/instance-record.ts";
-import { keyOfEntry } from "../../render/secret-keys.ts";
+import { keyOfSecretEntry } from "../../render/secret-keys.ts";
 import { causeOfChild } from "../cause/child-cause.ts";
-import { type Asker, askerOf, isByRevision } from "../cause/pass-cause.ts";
+import { type ChangeAsker, changeAskerOf, isByRevision } from "../cause/pass-cause.ts";
 import {
   childrenBefore,
   isFromBackup,
   mayBeAddedByOthers,
   withChildrenAfter,
 } from "../consequences/before-and-after.ts";
-import { listerOf, mayPointAt, mayUnmount } from "../consequences/claims.ts";
+import { allowsDataPath, allowsUnmounting, podAndClaimListerOf } from "../consequences/claims.ts";
 import { findAnyData, findLostData } from "../consequences/find-data.ts";
-import { type Cost, type CostVerdict, verdictOf } from "../consequences/verdicts.ts";
+import { type ConsequenceVerdict, consequenceVerdictOf, type JudgedConsequence } from "../consequences/verdicts.ts";
 import type { PassContext } from "../context.ts";
-import { isProvisional } from "../render/extent.ts";
+import { isProvisionalRender } from "../render/extent.ts";
 import { findSecretUse } from "../render/render-instance.ts";
 import type { PreparedPass } from "../targets.ts";
-import { type DroppedChild, dropFactsOf, examineDropped } from "./find-dropped.ts";
-import { isAlreadyKept } from "./keep-replicas.ts";
+import { type DroppedChild, droppedChildFactsOf, examineDroppedChild } from "./find-dropped.ts";
+import { areReplicasAlreadyKept } from "./keep-replicas.ts";
 
-export interface RenderCosts {
+export interface RenderConsequences {
   /** The consequences with their verdicts. Outside a preview, it has only those that a pass has to act on. */
-  readonly costs: readonly Cost[];
+  readonly costs: readonly JudgedConsequence[];
   /** The wanted mounts of claims that nothing mounts yet. */
   readonly gained: readonly Mount[];
 }
@@ -53,11 +53,11 @@ const guarded: ReadonlySet<Consequence["reason"]> = new Set([
  * Compares a render with the live children. It makes no request unless the objects alone show a consequence.
  * @param examined what the dry runs have found. Without it, only mounts and secrets are compared.
  */
-export async function weighRender(
+export async function findRenderConsequences(
   prepared: PreparedPass,
   context: PassContext,
   examined?: { readonly changes: readonly Change[]; readonly dropped: readonly DroppedChild[] },
-): Promise<RenderCosts> {
+): Promise<RenderConsequences> {
   const { parent, cause, rendered, preview } = context;
   const { changes = [], dropped = [] } = examined ?? {};
   const before = childrenBefore(prepared, context);
@@ -67,7 +67,7 @@ export async function weighRender(
     return { costs: [], gained: [] };
 
   const { gained, ...objects } = withChildrenAfter(before, prepared, changes, context);
-  const asker = preview?.asker ?? askerOf(cause);
+  const asker = preview?.asker ?? changeAskerOf(cause);
   const deletions = preview === undefined ? [] : await findDeletions(dropped, asker, context);
   // An instance cannot tell its parent's undo from new code, so its passes guard secrets only against its own revisions.
   const secrets = cause.isWholeRender && (preview || isByRevision(cause)) ? decodedDataOf(rendered.secret) : {};
@@ -77,11 +77,11 @@ export async function weighRender(
     if (preview === undefined) return guarded.has(reason);
     // An image refuses nothing, so the controller's own check lists no claims for it.
     if (reason === "ImageChanged") return context.kind.options.watches !== undefined;
-    return !(isProvisional(rendered) && reason.startsWith("Service"));
+    return !(isProvisionalRender(rendered) && reason.startsWith("Service"));
   };
-  const { consequences, claims } = await findConsequences(comparison, listerOf(context), isWanted);
+  const { consequences, claims } = await findConsequences(comparison, podAndClaimListerOf(context), isWanted);
   const facts = { prepared, changes, before, deletions, claims, asker };
-  const costs: Cost[] = [];
+  const costs: JudgedConsequence[] = [];
   for (const found of consequences) {
     if (found.reason === "ClaimUnmounted" && mayBeAddedByOthers(found.mount, prepared, context)) continue;
     const consequence = await confirm(found, changes, context);
@@ -95,14 +95,14 @@ type Deletion = NonNullable<Comparison["deletions"]>[number] & { readonly isAllo
 /** The dropped children that go, and those with data that this change is the first to drop against the rules. */
 async function findDeletions(
   dropped: readonly DroppedChild[],
-  asker: Asker,
+  asker: ChangeAsker,
   context: PassContext,
 ): Promise<readonly Deletion[]> {
   const deletions: Deletion[] = [];
   for (const child of dropped.filter(({ prune }) => prune !== "AfterNextChange")) {
     const { ref, live } = child;
-    const facts = dropFactsOf(live, context);
-    const { goes, data } = await examineDropped({ ...child, ...facts, others: "ready" }, context);
+    const facts = droppedChildFactsOf(live, context);
+    const { goes, data } = await examineDroppedChild({ ...child, ...facts, others: "ready" }, context);
     const isNew = data?.isCertain === true && facts.recorded?.prune === undefined;
     if (goes) {
       const lost = await findLostData(live, context.recorded.get(keyOf(live)), context.kind);
@@ -114,7 +114,7 @@ async function findDeletions(
         retainsData: found !== lost,
         isAllowed: true,
       });
-    } else if (isNew && verdictOf("DataDeleted", asker) === "refused")
+    } else if (isNew && consequenceVerdictOf("DataDeleted", asker) === "refused")
       deletions.push({ ref, data: data.fact, isAllowed: false });
   }
   return deletions;
@@ -130,20 +130,20 @@ async function confirm(
     // A replaced StatefulSet is deleted with all its pods, and never scaled.
     return changes.some(({ action, target }) => action === "recreate" && target.ref === found.ref) ? undefined : found;
   }
-  if (found.reason === "SecretUnread") return { ...found, key: keyOfEntry(found.key) };
+  if (found.reason === "SecretUnread") return { ...found, key: keyOfSecretEntry(found.key) };
   if (found.reason !== "SecretDropped") return found;
   const use = await findSecretUse(context, found.key, context.kind);
   const reason = use === "ignored" ? "SecretIgnored" : "SecretDropped";
-  return use === "derived" ? undefined : { ...found, reason, key: keyOfEntry(found.key) };
+  return use === "derived" ? undefined : { ...found, reason, key: keyOfSecretEntry(found.key) };
 }
 
 interface Facts extends Pick<Comparison, "before" | "claims"> {
   readonly prepared: PreparedPass;
   readonly deletions: readonly Deletion[];
-  readonly asker: Asker;
+  readonly asker: ChangeAsker;
 }
 
-function judge(consequence: Consequence, facts: Facts, context: PassContext): CostVerdict {
+function judge(consequence: Consequence, facts: Facts, context: PassContext): ConsequenceVerdict {
   const { prepared, before, deletions, claims, asker } = facts;
   const { reason, ref } = consequence;
   const key = formatObjectKey(ref);
@@ -152,14 +152,14 @@ function judge(consequence: Consequence, facts: Facts, context: PassContext): Co
   if (consequence.reason === "DataFolderChanged") {
     // In a pass, only the mark of new code tells a parent's release from its way back.
     const mayBeReturn = !context.preview && !context.cause.by.has("revision") && !context.cause.isNewCode;
-    if (mayBeReturn || mayPointAt(consequence.to, [...wanted, ...claimOf(ref)], context)) return "said";
+    if (mayBeReturn || allowsDataPath(consequence.to, [...wanted, ...claimOf(ref)], context)) return "said";
   }
   if (reason === "ClaimUnmounted" || reason === "ClaimCovered") {
-    if (mayUnmount(ref, [...wanted, ...claimOf(ref)], context)) return "said";
+    if (allowsUnmounting(ref, [...wanted, ...claimOf(ref)], context)) return "said";
     if (isFromBackup(context)) return "refused";
   }
   if (reason === "DataDeleted" && deletions.some((each) => each.ref === ref && each.isAllowed)) return "said";
-  if (consequence.reason !== "ClaimsScaledAway") return verdictOf(reason, asker);
+  if (consequence.reason !== "ClaimsScaledAway") return consequenceVerdictOf(reason, asker);
 
   const [target, live] = [
     prepared.targets.find((each) => each.key === key),
@@ -168,9 +168,9 @@ function judge(consequence: Consequence, facts: Facts, context: PassContext): Co
   if (target === undefined || live === undefined) return "withheld";
   const isMarked = (each: typeof ref): boolean => claimOf(each).some(hasPruneConsent);
   if ([target.body, live].some(hasPruneConsent) || consequence.claims.every(isMarked)) return "said";
-  if (isAlreadyKept(live, consequence.to)) return "withheld";
+  if (areReplicasAlreadyKept(live, consequence.to)) return "withheld";
   // A hook may have put the tenant's change off until this pass.
-  return verdictOf(
+  return consequenceVerdictOf(
     reason,
     causeOfChild({ target, live }, context).isTenants ? "edit" : asker === "edit" ? "other" : asker,
   );

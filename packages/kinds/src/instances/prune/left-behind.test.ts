@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { annotated, child, fakePass, object, recordOf, type Scene } from "../../../../../tests/support/fake-pass.ts";
-import { findLeftBehind } from "./left-behind.ts";
+import { findChildrenLeftBehind } from "./left-behind.ts";
 
 const service = object("Service/a");
 const namespace = child(object("Namespace/n", {}, { namespace: undefined }));
@@ -43,5 +43,5 @@ test.for<[string, Scene, string[]]>([
 ])("what an instance says about %s", ([, scene, reasons]) => {
   const pass = fakePass(scene);
   const children = new Map([...pass.recorded].filter(([, { kind }]) => kind !== "Service" || scene.definition));
-  expect(findLeftBehind(children, pass).map(({ reason }) => reason)).toEqual(reasons);
+  expect(findChildrenLeftBehind(children, pass).map(({ reason }) => reason)).toEqual(reasons);
 });

@@ -10,7 +10,7 @@ import { isManagedBy } from "../../record/owners.ts";
 import { resourceName, resourceOf } from "../cache/resources.ts";
 import { isByRevision } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
-import { isProvisional } from "../render/extent.ts";
+import { isProvisionalRender } from "../render/extent.ts";
 import { unwatchedFinding } from "../timing.ts";
 
 /**
@@ -18,12 +18,12 @@ import { unwatchedFinding } from "../timing.ts";
  * record until the entry is back.
  */
 export function findUnreachableChildren({ parent, cause, rendered, kind }: PassContext): readonly ChildRecord[] {
-  if (isProvisional(rendered)) return []; // it keeps all records as they are, and may still want those children
+  if (isProvisionalRender(rendered)) return []; // it keeps all records as they are, and may still want those children
   const [{ definition, kinds }, isEdited] = [kind.state, cause.by.has("tenant") || cause.by.has("parent")];
   return recordedChildren(parent.object).flatMap((child) => {
     const resource = resourceOf(refOfChild(child), kinds);
     if (resource === undefined || definition.spec.creates.includes(resourceName(resource))) return [];
-    if (isForgettable(child) && isEdited) return [];
+    if (isForgettableChild(child) && isEdited) return [];
     const { apiVersion, kind, namespace, name, uid, holdsData } = child;
     // What a revision has dropped is pruned once the entry is back.
     const prune = uid && (isByRevision(cause) || child.prune === "Now") ? "WhenReady" : child.prune;
@@ -36,7 +36,7 @@ export function findUnreachableChildren({ parent, cause, rendered, kind }: PassC
  * Whether a version before 0.3 has left a child behind, and so without a uid. It stalls no definition, and is named
  * until the next edit.
  */
-export function isForgettable({ isLeftBehind, uid }: ChildRecord): boolean {
+export function isForgettableChild({ isLeftBehind, uid }: ChildRecord): boolean {
   return isLeftBehind === true && uid === undefined;
 }
 
@@ -62,7 +62,7 @@ export function leavesNamespaceOpen(objects: readonly KubernetesObject[]): boole
 }
 
 /** Finds the children that stay although they are not wanted, and those that would outlive the instance. */
-export function findLeftBehind(children: ChildRecords, context: PassContext): Findings {
+export function findChildrenLeftBehind(children: ChildRecords, context: PassContext): Findings {
   const { parent, rendered, cached } = context;
   const findings: Finding[] = [];
   for (const record of [...children.values(), ...findUnreachableChildren(context)]) {

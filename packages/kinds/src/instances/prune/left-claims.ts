@@ -20,7 +20,7 @@ import { isManagedBy } from "../../record/owners.ts";
 import type { WrittenChildren } from "../apply/write-children.ts";
 import { claimKind } from "../cache/resources.ts";
 import { ifForbidden } from "../cluster/faults.ts";
-import { listerOf } from "../consequences/claims.ts";
+import { podAndClaimListerOf } from "../consequences/claims.ts";
 import type { PassPlan } from "../plan/plan-pass.ts";
 import { lastingFindingsOf } from "../status/store-findings.ts";
 import { unwatchedFinding } from "../timing.ts";
@@ -78,7 +78,7 @@ async function findUnmountedClaims(known: Findings, left: Findings, written: Wri
     if (!isBack && !left.some(({ child }) => child && formatObjectKey(child) === key)) open.set(key, finding);
   }
   const refs = [...open.values()].map(({ child }) => child);
-  const existing = await readClaims(refs, listerOf(context));
+  const existing = await readClaims(refs, podAndClaimListerOf(context));
   const findings = [...open].flatMap(([key, finding]) => (existing.has(key) ? finding : []));
   return findings.length > 0 ? [...findings, unwatchedFinding] : [];
 }

@@ -8,20 +8,20 @@ import type { JudgedChildren } from "../apply/await-children.ts";
 import { isIngressOrRoute } from "../apply/new-routes.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { mayMoveDown } from "../ownership/hand-down.ts";
-import { type DroppedChild, dropFactsOf, examineDropped } from "../plan/find-dropped.ts";
-import { type DropFacts, decideDropped, hadDependents, mayLoseData } from "../plan/prune-rules.ts";
+import { mayMoveToNested } from "../ownership/hand-down.ts";
+import { type DroppedChild, droppedChildFactsOf, examineDroppedChild } from "../plan/find-dropped.ts";
+import { type DroppedChildFacts, decideDroppedChild, hadDependents, mayLoseData } from "../plan/prune-rules.ts";
 import { findQuotaRoom } from "../plan/quota-room.ts";
-import { isProvisional } from "../render/extent.ts";
-import { faultAmong } from "../status/refusals.ts";
+import { isProvisionalRender } from "../render/extent.ts";
+import { transientFaultAmong } from "../status/refusals.ts";
 import { deploySetOf } from "../targets.ts";
 import { findUsedByPods } from "../workloads/pods.ts";
 import { waitForPredecessor } from "../workloads/running-jobs.ts";
 import { claimStemsOf } from "./left-claims.ts";
-import { removeInOrder } from "./remove-in-order.ts";
+import { pruneInOrder } from "./remove-in-order.ts";
 
 /**
- * Deletes the dropped children that `decideDropped` lets go. Returns the wanted records, and those of the children that stay.
+ * Deletes the dropped children that `decideDroppedChild` lets go. Returns the wanted records, and those of the children that stay.
  *
  * @param owesHooks whether a `post-upgrade` hook has yet to pass
  */
@@ -32,7 +32,7 @@ export async function pruneChildren(
 ): Promise<ChildRecords> {
   const [{ plan, context }, children] = [judged, new Map(records)];
   const { recorded, cause } = context;
-  if (isProvisional(context.rendered)) {
+  if (isProvisionalRender(context.rendered)) {
     const pending = cause.isMove && cause.direction !== "forward" && { awaitsUndo: true };
     for (const [key, child] of recorded) {
       const applied = children.get(key);
@@ -55,9 +55,9 @@ export async function pruneChildren(
       awaitsHooks: byNewCode && owesHooks,
       awaitsRoute: isIngressOrRoute(ref) && plan.targets.some((each) => judged.readiness.isAwaitedRoute(each)),
     };
-    const facts = { ...child, ...dropFactsOf(live, context), ...found };
-    const isNeeded = decideDropped(facts).goes && (await isStillNeeded(child, judged));
-    const { goes, why, awaitsEmpty, data } = await examineDropped({ ...facts, isNeeded }, context);
+    const facts = { ...child, ...droppedChildFactsOf(live, context), ...found };
+    const isNeeded = decideDroppedChild(facts).goes && (await isStillNeeded(child, judged));
+    const { goes, why, awaitsEmpty, data } = await examineDroppedChild({ ...facts, isNeeded }, context);
     if (goes) reasons.set(key, why);
     const isConsented = mayLoseData(child) || hasPruneConsent(live);
     const holdsData = isConsented ? undefined : data?.isCertain ? data.fact : recorded.get(key)?.holdsData;
@@ -76,18 +76,18 @@ export async function pruneChildren(
     if (removal.action === "blocked" && record) children.set(key, { ...record, mayHoldData: removal.reason });
     if (removal.action === "delete") free.set(key, reasons.get(key) ?? "");
   }
-  return removeInOrder(free, room, children, judged);
+  return pruneInOrder(free, room, children, judged);
 }
 
-function stateOfWanted({ readiness, problems, waitingFor }: JudgedChildren): DropFacts["others"] {
+function stateOfWanted({ readiness, problems, waitingFor }: JudgedChildren): DroppedChildFacts["others"] {
   if (readiness.hasLostReport) return "unreported";
-  if (problems.length > 0) return faultAmong(problems) === "quota" ? "over quota" : "refused";
+  if (problems.length > 0) return transientFaultAmong(problems) === "quota" ? "over quota" : "refused";
   return waitingFor === undefined ? "ready" : "waiting";
 }
 
 /** The dropped children whose deletion lets the refused ones fit into their quota. */
 function roomFor({ plan, problems, context }: JudgedChildren): readonly DroppedChild[] {
-  if (faultAmong(problems) !== "quota") return [];
+  if (transientFaultAmong(problems) !== "quota") return [];
   const due = plan.dropped.filter(({ prune }) => prune !== "AfterNextChange");
   const missing = problems.map(({ target }) => target.ref);
   return problems.flatMap((problem) => findQuotaRoom(problem, missing, due, context.kind.state.kinds));
@@ -105,7 +105,7 @@ async function isStillNeeded({ live: child, heir }: DroppedChild, judged: Judged
   )
     return true;
   if (run && (await waitForPredecessor(child, context))) return true;
-  return mayMoveDown(child, judged);
+  return mayMoveToNested(child, judged);
 }
 
 /** Checks in the cluster that no running pod uses the children, and that none has been protected or contains others' objects. */

@@ -33,7 +33,7 @@ export function dependentsOf(
  * The children that have to be gone before this one is deleted.
  * @param going the unwanted children that are being deleted, or only wait for others to go first
  */
-export function goingBefore(
+export function childrenToDeleteBefore(
   child: KubernetesObject,
   going: readonly KubernetesObject[],
   recorded: ChildRecords,

@@ -5,18 +5,18 @@ import { isCustom, keyOf, podTemplatePath } from "@slipway/objects/facts";
 import type { ChildRecords } from "../../record/children.ts";
 import { isManagedBy } from "../../record/owners.ts";
 import type { JudgedChildren } from "../apply/await-children.ts";
-import { announceDeletion } from "../cluster/announce-data.ts";
+import { announceDataDeletion } from "../cluster/announce-data.ts";
 import { findLostData } from "../consequences/find-data.ts";
 import type { PassContext } from "../context.ts";
 import type { DroppedChild } from "../plan/find-dropped.ts";
-import { dependentIdOf, dependentsOf, goingBefore } from "./prune-order.ts";
+import { childrenToDeleteBefore, dependentIdOf, dependentsOf } from "./prune-order.ts";
 
 /**
  * Deletes those of the `free` children that no other unwanted child needs, and records who needs the others.
  *
  * @param free why each child may go
  */
-export async function removeInOrder(
+export async function pruneInOrder(
   free: ReadonlyMap<ObjectKey, string>,
   room: readonly DroppedChild[],
   records: ChildRecords,
@@ -61,14 +61,14 @@ async function deleteDependentsFirst(
 ): Promise<ReadonlyMap<KubernetesObject, "gone" | "held">> {
   const deleted = new Map<KubernetesObject, "gone" | "held">();
   const due = going.filter((live) => reasons.has(keyOf(live)));
-  const before = new Map(due.map((live) => [live, goingBefore(live, going, recorded)]));
+  const before = new Map(due.map((live) => [live, childrenToDeleteBefore(live, going, recorded)]));
   const awaited = new Set([...before.values()].flat());
   const isNext = (live: KubernetesObject): boolean =>
     !deleted.has(live) && (before.get(live) ?? []).every((other) => deleted.get(other) === "gone");
   for (let live = due.find(isNext); live !== undefined; live = due.find(isNext)) {
     const [key, ref] = [keyOf(live), refOf(live)];
     const data = await findLostData(live, recorded.get(key), kind);
-    await announceDeletion(live, data, reasons.get(key) ?? "", parent.object, kind);
+    await announceDataDeletion(live, data, reasons.get(key) ?? "", parent.object, kind);
     // Its pods have to be gone too, before what it needs is deleted.
     const policy = awaited.has(live) && (podTemplatePath(ref) || isCustom(live)) ? dependentsFirst(live) : "Background";
     deleted.set(live, await deleteObject(client, ref, live.metadata.uid, policy, signal));

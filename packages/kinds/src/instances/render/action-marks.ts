@@ -46,13 +46,13 @@ export async function takeActionMarks(
   return { children: [...copies.values()], actionMarks: [...marks.values()] };
 }
 
-export function isMarkOf(
+export function isMarkOfAction(
   { component, body: { kind, metadata } }: ActionMark,
   { construct = component, ref }: Target,
 ): boolean {
   return construct === component && ref.kind === kind && ref.name === (metadata.name || ref.name);
 }
 
-export function actionsIn(marks: readonly ActionMark[] = []): readonly string[] {
+export function actionNamesIn(marks: readonly ActionMark[] = []): readonly string[] {
   return [...new Set(marks.flatMap(({ actions }) => actions))].sort(byCodeUnit);
 }

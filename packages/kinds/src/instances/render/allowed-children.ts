@@ -1,7 +1,7 @@
 import { type Compiled, groupOf, textAt } from "@slipway/objects";
 import type { Revision } from "../../definition/revision.ts";
 import { droppedRights } from "../../definition/rights.ts";
-import { describeChild, findForbidden } from "../../render/forbidden-child.ts";
+import { describeChild, whyChildForbidden } from "../../render/forbidden-child.ts";
 import { RightsDropped } from "../../render/render-failure.ts";
 import type { ResolvedRender } from "../../render/resolver.ts";
 import { resourceName, resourceNameOf, resourceOf } from "../cache/resources.ts";
@@ -59,6 +59,6 @@ export function judgeChild(child: Compiled, namespace: string, { definition, kin
       : { is: "refused", message: `${describeChild(child)}: the cluster has no such kind. ${remedy}` };
   }
   const scope = resource.namespaced ? "Namespaced" : "Cluster";
-  const [message] = findForbidden(child, { name: resourceName(resource), scope }, bounds);
+  const [message] = whyChildForbidden(child, { name: resourceName(resource), scope }, bounds);
   return message === undefined ? { is: "allowed" } : { is: "refused", message };
 }

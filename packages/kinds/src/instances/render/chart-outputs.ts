@@ -18,7 +18,7 @@ export interface ChartOutputs {
 }
 
 /** The digests of the outputs from which the present children were made, by input. Empty after an edit or with a new revision. */
-export function appliedOutputs(instance: KubernetesObject, revision: Revision): ReadonlyMap<string, string> {
+export function appliedChartOutputs(instance: KubernetesObject, revision: Revision): ReadonlyMap<string, string> {
   const reconciled = objectAt(instance, "status", "reconciled");
   const isSame = reconciled.generation === instance.metadata.generation && reconciled.revision === revision.name;
   const pairs = isSame ? textAt(reconciled, "charts").split(" ").filter(Boolean) : [];
@@ -30,7 +30,7 @@ export function appliedOutputs(instance: KubernetesObject, revision: Revision): 
  * a rotated secret, count as an edit. So does an install or upgrade whose hooks are unfinished, because a postponed
  * pass runs none.
  */
-export function compareOutputs(
+export function compareChartOutputs(
   fetched: readonly FetchedRead[],
   instance: KubernetesObject,
   revision: Revision,
@@ -39,7 +39,7 @@ export function compareOutputs(
     question.sort === "chart" ? [[question.input, output?.digest] as const] : [],
   );
   if (present.length === 0) return undefined;
-  const applied = appliedOutputs(instance, revision);
+  const applied = appliedChartOutputs(instance, revision);
   const isPostponed =
     present.every(([input]) => applied.has(input)) &&
     present.some(([input, digest]) => applied.get(input) !== digest) &&

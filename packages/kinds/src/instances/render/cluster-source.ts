@@ -12,7 +12,7 @@ export interface ClusterAccess {
 }
 
 /** Reads what a render asks for from a cluster. */
-export function clusterSource({ client, kinds, signal, onRead }: ClusterAccess): ObjectSource {
+export function clusterObjectSource({ client, kinds, signal, onRead }: ClusterAccess): ObjectSource {
   const served = (name: string): ApiResource | undefined => kinds.find((each) => resourceName(each) === name);
   return {
     scopeOf(name) {

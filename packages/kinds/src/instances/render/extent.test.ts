@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { extentOf, isProvisional, listsAllChildren } from "./extent.ts";
+import { isProvisionalRender, listsAllChildren, renderExtentOf } from "./extent.ts";
 
 test.for([
   [{}, { listsAll: true, runsHooks: true }],
@@ -11,6 +11,6 @@ test.for([
     { listsAll: false, runsHooks: false },
   ],
 ] as const)("a render with %o: %o", ([gaps, expected]) => {
-  const extent = extentOf({ lacksValue: false, lacksKind: false, isPostponed: false, ...gaps });
-  expect({ listsAll: listsAllChildren({ extent }), runsHooks: !isProvisional({ extent }) }).toEqual(expected);
+  const extent = renderExtentOf({ lacksValue: false, lacksKind: false, isPostponed: false, ...gaps });
+  expect({ listsAll: listsAllChildren({ extent }), runsHooks: !isProvisionalRender({ extent }) }).toEqual(expected);
 });

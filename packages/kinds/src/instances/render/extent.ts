@@ -7,7 +7,9 @@
  */
 export type RenderExtent = "whole" | "postponed" | "served" | "unfinished";
 
-export function extentOf(gaps: Readonly<Record<"lacksValue" | "lacksKind" | "isPostponed", boolean>>): RenderExtent {
+export function renderExtentOf(
+  gaps: Readonly<Record<"lacksValue" | "lacksKind" | "isPostponed", boolean>>,
+): RenderExtent {
   if (gaps.lacksValue || (gaps.lacksKind && gaps.isPostponed)) return "unfinished";
   return gaps.lacksKind ? "served" : gaps.isPostponed ? "postponed" : "whole";
 }
@@ -18,6 +20,6 @@ export function listsAllChildren({ extent }: { readonly extent: RenderExtent }):
 }
 
 /** Whether a render is provisional: its children are written, but no hook runs for it, and the other children keep their records. */
-export function isProvisional({ extent }: { readonly extent: RenderExtent }): boolean {
+export function isProvisionalRender({ extent }: { readonly extent: RenderExtent }): boolean {
   return extent === "postponed" || extent === "unfinished";
 }

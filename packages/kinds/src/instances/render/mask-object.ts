@@ -2,7 +2,7 @@ import { isJsonArray, isJsonObject, type JsonValue } from "@slipway/objects";
 import type { SecretValues } from "@slipway/objects/secrets";
 
 /** Masks the texts within a value that reveal a secret. */
-export function masked<Value extends JsonValue>(value: Value, secrets: SecretValues): Value {
+export function withSecretsMasked<Value extends JsonValue>(value: Value, secrets: SecretValues): Value {
   return mapTexts(value, (text) => (secrets.isRevealedBy(text) ? secrets.mask(text) : text)) as Value; // only texts change
 }
 

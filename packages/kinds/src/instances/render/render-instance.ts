@@ -16,7 +16,7 @@ import { applyDefaults, dropNulls, prune, validate } from "@slipway/objects/sche
 import { decodedDataOf } from "@slipway/objects/secrets";
 import { listSome } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
-import type { Right } from "../../definition/rights.ts";
+import type { KindRight } from "../../definition/rights.ts";
 import { recordedChildren } from "../../record/children.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
 import { kubectlArgumentsFor } from "../../record/kubectl-arguments.ts";
@@ -25,7 +25,7 @@ import { publicNamesOf } from "../../render/chart-read.ts";
 import { metadataForRender } from "../../render/instance-metadata.ts";
 import type { ReadBounds } from "../../render/lookup-rules.ts";
 import { bytesRead, type ReadRecord } from "../../render/read-record.ts";
-import type { KnownState } from "../../render/read-sorts.ts";
+import type { CachedRenderState } from "../../render/read-sorts.ts";
 import { RenderFailure, RightsDropped } from "../../render/render-failure.ts";
 import {
   findChangedReads,
@@ -36,19 +36,25 @@ import {
 } from "../../render/resolver.ts";
 import { findStatusLeak } from "../../render/status-leak.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import { isSecretOf, notedSecretOf, readSecret, secretRefOf, secretWith } from "../secrets/generated-secret.ts";
+import {
+  generatedSecretRefOf,
+  generatedSecretWith,
+  isGeneratedSecretOf,
+  notedSecretNameOf,
+  readGeneratedSecret,
+} from "../secrets/generated-secret.ts";
 import { type ActionMark, takeActionMarks } from "./action-marks.ts";
 import { judgeChild, refuseDroppedRights } from "./allowed-children.ts";
 import type { AppliedReads, ChangedReads } from "./applied-reads.ts";
-import { appliedOutputs, type ChartOutputs, compareOutputs } from "./chart-outputs.ts";
-import { clusterSource } from "./cluster-source.ts";
-import { extentOf, listsAllChildren, type RenderExtent } from "./extent.ts";
+import { appliedChartOutputs, type ChartOutputs, compareChartOutputs } from "./chart-outputs.ts";
+import { clusterObjectSource } from "./cluster-source.ts";
+import { listsAllChildren, type RenderExtent, renderExtentOf } from "./extent.ts";
 import { readyWhenRuleOf } from "./ready-when.ts";
 import type { RenderRequest } from "./render-request.ts";
 import { capabilitiesFor } from "./revision-capabilities.ts";
-import { findUnlisted } from "./unlisted-children.ts";
+import { findUnlistedChildren } from "./unlisted-children.ts";
 
-export interface Rendered {
+export interface InstanceRender {
   /** The rendered children, without those that cannot be applied before a CRD is installed. */
   readonly children: readonly Compiled[];
   readonly extent: RenderExtent;
@@ -76,13 +82,13 @@ export interface Rendered {
   readonly charts?: ChartOutputs | undefined;
 }
 
-type LacksRights = ReconcileOutcome & { readonly dropped: readonly Right[] };
+type LacksRights = ReconcileOutcome & { readonly dropped: readonly KindRight[] };
 
 /** Renders an instance with its Secret, its live children and its lookups, and checks the result. It writes nothing. */
 export async function renderInstance(
   request: RenderRequest,
   kind: RunningKind,
-): Promise<Rendered | ReconcileOutcome | LacksRights> {
+): Promise<InstanceRender | ReconcileOutcome | LacksRights> {
   try {
     return await withResolver(request, kind.state.definition.spec, kind, (options) => render(request, options, kind));
   } catch (error) {
@@ -100,7 +106,7 @@ type AllowedReads = Omit<ReadBounds, "namespace">;
  * @throws if the render fails, so that values may be missing.
  */
 export async function collectSecrets(request: RenderRequest, allowed: AllowedReads, kind: RunningKind): Promise<void> {
-  const { secrets } = knownStateOf(request);
+  const { secrets } = cachedRenderStateOf(request);
   const { needs } = await withResolver(request, allowed, kind, (options) => resolveRender(options, secrets));
   if (needs !== undefined) throw new RenderFailure("Waiting", needs);
 }
@@ -110,7 +116,7 @@ export async function collectSecrets(request: RenderRequest, allowed: AllowedRea
  * `derived`: a child has something that is made from it, such as a hash.
  */
 export function findSecretUse(
-  request: RenderRequest & { readonly rendered: Rendered },
+  request: RenderRequest & { readonly rendered: InstanceRender },
   entry: string,
   kind: RunningKind,
 ): Promise<"unasked" | "ignored" | "derived"> {
@@ -126,10 +132,10 @@ export function findSecretUse(
 }
 
 /** What the render of an instance can read from the caches. Anybody can copy labels, so a child needs the field manager too. */
-export function knownStateOf({ parent, cached }: Pick<RenderRequest, "parent" | "cached">): KnownState {
+export function cachedRenderStateOf({ parent, cached }: Pick<RenderRequest, "parent" | "cached">): CachedRenderState {
   return {
     ...metadataForRender(parent.object),
-    secrets: decodedDataOf(cached.find((object) => isSecretOf(parent, object))),
+    secrets: decodedDataOf(cached.find((object) => isGeneratedSecretOf(parent, object))),
     observed: cached.filter((object) => isManagedBy(parent, object)).map(withoutManagedFields),
   };
 }
@@ -137,7 +143,7 @@ export function knownStateOf({ parent, cached }: Pick<RenderRequest, "parent" | 
 /** Throws the refusal that has hidden a child or the generated Secret, because a render would take them for absent. */
 function assertAllListed({ parent }: RenderRequest, { unlisted }: RunningKind): void {
   if (unlisted.size === 0) return;
-  const generated = notedSecretOf(parent) === undefined ? [] : [secretRefOf(parent)];
+  const generated = notedSecretNameOf(parent) === undefined ? [] : [generatedSecretRefOf(parent)];
   for (const { group, kind } of [...recordedChildren(parent.object).map(refOfChild), ...generated]) {
     if (unlisted.has(`${group}/${kind}`)) throw unlisted.get(`${group}/${kind}`);
   }
@@ -158,10 +164,10 @@ async function withResolver<Result>(
   if (typeof spec === "string") throw new RenderFailure("RenderFailed", spec);
   const publicNames = publicNamesOf(kind.state.definition.spec, name);
   const emptyKeyCommand = request.isLive
-    ? remedy("EmptySecretKey", kubectlArgumentsFor(secretWith(parent, {})), `'{"data":{"{key}":""}}'`)
+    ? remedy("EmptySecretKey", kubectlArgumentsFor(generatedSecretWith(parent, {})), `'{"data":{"{key}":""}}'`)
     : undefined;
-  const input = { name, uid, spec, publicNames, emptyKeyCommand, ...knownStateOf(request) };
-  const source = clusterSource({ client, kinds: kind.state.kinds, signal, onRead });
+  const input = { name, uid, spec, publicNames, emptyKeyCommand, ...cachedRenderStateOf(request) };
+  const source = clusterObjectSource({ client, kinds: kind.state.kinds, signal, onRead });
   const options = {
     renderer,
     revision,
@@ -171,7 +177,7 @@ async function withResolver<Result>(
     secrets,
     charts: {
       capabilities: () => capabilitiesFor(revision, kind.options),
-      applied: appliedOutputs(parent.object, revision),
+      applied: appliedChartOutputs(parent.object, revision),
       isRoutine: numberAt(parent.object, "status", "observedGeneration") === parent.object.metadata.generation,
     },
   };
@@ -183,15 +189,15 @@ async function render(
   request: RenderRequest,
   options: ResolverOptions,
   kind: RunningKind,
-): Promise<Rendered | ReconcileOutcome> {
+): Promise<InstanceRender | ReconcileOutcome> {
   const { parent, cached, secrets, applied } = request;
-  let secret = cached.find((object) => isSecretOf(parent, object));
+  let secret = cached.find((object) => isGeneratedSecretOf(parent, object));
   let result = await resolveRender(options, decodedDataOf(secret));
   refuseDroppedRights(result, request.revision, kind.state);
 
   // New values are made only for what the cluster itself lacks, whatever the cache says.
   if (Object.keys(result.generated).length > 0) {
-    const live = await readSecret(parent, kind);
+    const live = await readGeneratedSecret(parent, kind);
     if ("state" in live) return live;
     const values = decodedDataOf(live.secret);
     if (!jsonEquals(values, decodedDataOf(secret))) result = await resolveRender(options, values, result.fetched);
@@ -216,9 +222,9 @@ async function render(
   const changed =
     applied && new Set([...(applied.changed ?? []), ...(await findChangedReads(applied.reads, result, options))]);
   const served = withoutDependents(result.children, new Set(notServed.map(({ child }) => child)));
-  const charts = compareOutputs(result.fetched, parent.object, request.revision);
+  const charts = compareChartOutputs(result.fetched, parent.object, request.revision);
   const isPostponed = charts?.isPostponed === true;
-  const extent = extentOf({ lacksValue: needs !== undefined, lacksKind: notServed.length > 0, isPostponed });
+  const extent = renderExtentOf({ lacksValue: needs !== undefined, lacksKind: notServed.length > 0, isPostponed });
   return {
     ...(await takeActionMarks(served, cached, kind)),
     extent,
@@ -229,7 +235,7 @@ async function render(
     reads,
     changed,
     unlisted: listsAllChildren({ extent })
-      ? await findUnlisted({ ...request, changed }, result, options, kind.recentLists)
+      ? await findUnlistedChildren({ ...request, changed }, result, options, kind.recentLists)
       : undefined,
     needs: needs && secrets.mask(needs),
     charts,
@@ -258,7 +264,7 @@ function withoutDependents(children: readonly Compiled[], absent: Set<Compiled>)
 }
 
 /** Finds the reasons why a render stands for only a part of the children. */
-export function findUnrendered({ rendered }: { readonly rendered: Rendered }): Findings {
+export function findRenderGaps({ rendered }: { readonly rendered: InstanceRender }): Findings {
   const findings: Finding[] = rendered.charts?.isPostponed ? [{ reason: "ChartPostponed" }] : [];
   if (rendered.missingKind !== undefined) findings.push({ reason: "KindNotServed", message: rendered.missingKind });
   if (rendered.needs !== undefined) findings.push({ reason: "ValueNeeded", message: rendered.needs });

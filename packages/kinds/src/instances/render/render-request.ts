@@ -2,7 +2,7 @@ import type { Parent } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import { SecretValues } from "@slipway/objects/secrets";
 import type { Revision } from "../../definition/revision.ts";
-import { parentOf } from "../../record/parent.ts";
+import { instanceAsParent } from "../../record/parent.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import type { AppliedReads } from "./applied-reads.ts";
 import type { ClusterAccess } from "./cluster-source.ts";
@@ -24,6 +24,6 @@ export interface RenderRequest {
 
 /** The request for a render from the cache that is compared with no earlier one, and watches nothing. */
 export function renderRequestFor(instance: KubernetesObject, revision: Revision, kind: RunningKind): RenderRequest {
-  const parent = parentOf(instance, kind.name);
+  const parent = instanceAsParent(instance, kind.name);
   return { parent, revision, secrets: new SecretValues(), cached: kind.children.of(parent) };
 }

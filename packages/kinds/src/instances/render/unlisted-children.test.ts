@@ -1,12 +1,16 @@
 import { expect, test } from "vitest";
 import { compiled, object, recordOf } from "../../../../../tests/support/fake-pass.ts";
-import { findUnlisted, otherInputOf } from "./unlisted-children.ts";
+import { digestOfNonListInput, findUnlistedChildren } from "./unlisted-children.ts";
 
 const [kept, dropped] = [object("ConfigMap/kept"), object("ConfigMap/dropped")];
 const list = { question: { sort: "list" }, digest: "a" };
 const readsWith = (digest: string) => [list, { question: { sort: "lookup", name: "a" }, digest }];
 const revision = { name: "one" };
-const otherInput = otherInputOf(object("Shop/shop", {}, { generation: 1 }), revision as never, readsWith("1") as never);
+const otherInput = digestOfNonListInput(
+  object("Shop/shop", {}, { generation: 1 }),
+  revision as never,
+  readsWith("1") as never,
+);
 
 interface Given {
   /** The sorts of reads that have changed. A controller that has just started does not know. */
@@ -45,6 +49,6 @@ test.for<[string, Given, boolean]>([
   const parent = { object: object("Shop/shop", { status }, { generation }) };
   const comparison = { parent, revision, applied, changed: changed && new Set(changed) };
   const resolved = { children: compiled([kept]), reads, fetched: [list], known: { observed: [kept, dropped] } };
-  const found = await findUnlisted(comparison as never, resolved as never, {} as never, new Set() as never);
+  const found = await findUnlistedChildren(comparison as never, resolved as never, {} as never, new Set() as never);
   expect(found).toEqual(isUnlisted ? new Set([dropped.metadata.uid]) : undefined);
 });

@@ -20,7 +20,7 @@ interface Comparison extends RenderRequest {
  * Returns the uids of the children that a changed list has dropped. If more than lists has changed, a render with the
  * earlier lists tells which they are.
  */
-export async function findUnlisted(
+export async function findUnlistedChildren(
   comparison: Comparison,
   { children, reads, fetched, known }: ResolvedRender,
   options: ResolverOptions,
@@ -50,7 +50,7 @@ export async function findUnlisted(
 
 function differsOnlyInLists({ parent: { object }, revision, changed }: Comparison, reads: ReadRecord): boolean {
   const reconciled = objectAt(object, "status", "reconciled");
-  if (changed === undefined) return otherInputOf(object, revision, reads) === textAt(reconciled, "otherInput");
+  if (changed === undefined) return digestOfNonListInput(object, revision, reads) === textAt(reconciled, "otherInput");
   const isSameSpec = reconciled.generation === object.metadata.generation && reconciled.revision === revision.name;
   return isSameSpec && changed.size === 1 && changed.has("list");
 }
@@ -62,7 +62,11 @@ const storedSorts: ReadonlySet<string> = new Set(["labels", "annotations", "secr
  * A hash of a render's input apart from its lists, which the status keeps for a controller that has no record yet. There is
  * none if the render has no list, or has read something that the hash does not cover.
  */
-export function otherInputOf(instance: KubernetesObject, revision: Revision, reads: ReadRecord): string | undefined {
+export function digestOfNonListInput(
+  instance: KubernetesObject,
+  revision: Revision,
+  reads: ReadRecord,
+): string | undefined {
   const sorts = reads.map(({ question }) => question.sort);
   if (!sorts.includes("list") || sorts.some((sort) => !storedSorts.has(sort))) return undefined;
   const lookups = reads.flatMap(({ question: { sort, ...call }, digest }) =>

@@ -1,7 +1,7 @@
 import { jobSpecOf } from "@slipway/deploy/engine";
 import { expect, test } from "vitest";
 import { fakePass, object, recordOf, type Scene } from "../../../../../tests/support/fake-pass.ts";
-import { formatInstanceRecord, recordAnnotation } from "../../record/instance-record.ts";
+import { formatInstanceRecord, instanceRecordAnnotation } from "../../record/instance-record.ts";
 import { restoredChildren } from "./backup-record.ts";
 
 const store = object("Store/a");
@@ -11,7 +11,11 @@ const job = (host: string) => object("Job/a", { spec: { template: { spec: { host
 function restore(saved: object, scene: Scene, owner = {}) {
   const children = [{ ...saved, namespace: undefined }] as never;
   const text = formatInstanceRecord({ uid: "earlier", namespace: "former", name: "shop", children, ...owner });
-  const { metadata } = object("Shop/shop", {}, { namespace: "present", annotations: { [recordAnnotation]: text } });
+  const { metadata } = object(
+    "Shop/shop",
+    {},
+    { namespace: "present", annotations: { [instanceRecordAnnotation]: text } },
+  );
   const { parent, rendered, kind } = fakePass({ ...scene, instance: { metadata } });
   return restoredChildren(parent.object, rendered, kind);
 }

@@ -14,19 +14,19 @@ import {
 import {
   formatInstanceRecord,
   type InstanceRecord,
+  instanceRecordAnnotation,
   type RecordedChild,
-  recordAnnotation,
   recordedChildOf,
   restoredRecordOf,
 } from "../../record/instance-record.ts";
-import { mayVary } from "../../render/read-record.ts";
+import { mayRenderVary } from "../../render/read-record.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import { isRefusal } from "../cluster/faults.ts";
+import { isWriteRefusal } from "../cluster/faults.ts";
 import { InstanceWriter } from "../cluster/instance-writer.ts";
-import { isTooLarge } from "../conditions.ts";
+import { isObjectTooLarge } from "../conditions.ts";
 import { mapTexts } from "../render/mask-object.ts";
-import type { Rendered } from "../render/render-instance.ts";
-import { withChecksumIn } from "./config-checksums.ts";
+import type { InstanceRender } from "../render/render-instance.ts";
+import { withChecksumForNamespace } from "./config-checksums.ts";
 import { withNestedRecords } from "./nested-records.ts";
 
 /**
@@ -57,11 +57,11 @@ export async function saveBackupRecord(
   if (record === restored) return instance;
   const writer = new InstanceWriter(instance, kind);
   try {
-    await writer.annotate({ [recordAnnotation]: formatInstanceRecord(record) });
+    await writer.annotate({ [instanceRecordAnnotation]: formatInstanceRecord(record) });
     return writer.instance;
   } catch (error) {
     // The instance still gets its status if it has changed meanwhile, which causes another pass, or if the record is refused.
-    if (isRefusal(error) || isTooLarge(error) || isLostRace(error)) return instance;
+    if (isWriteRefusal(error) || isObjectTooLarge(error) || isLostRace(error)) return instance;
     throw error;
   }
 }
@@ -72,43 +72,50 @@ function withCompleted(
   children: readonly RecordedChild[],
   instance: KubernetesObject,
 ): InstanceRecord {
-  const known = new Map(record.children.map((child) => [placeOfChild(instance, child), child]));
+  const known = new Map(record.children.map((child) => [childKeyInBackup(instance, child), child]));
   const completed = children.filter(
-    (child) => child.completedSpec && child.completedSpec !== known.get(placeOfChild(instance, child))?.completedSpec,
+    (child) =>
+      child.completedSpec && child.completedSpec !== known.get(childKeyInBackup(instance, child))?.completedSpec,
   );
-  for (const child of completed) known.set(placeOfChild(instance, child), child);
+  for (const child of completed) known.set(childKeyInBackup(instance, child), child);
   return completed.length === 0 ? record : { ...record, children: [...known.values()] };
 }
 
 /** Identifies a child of one instance, whichever version and namespace the backup had. */
-export function placeOfChild(instance: KubernetesObject, child: JsonValue | undefined): string {
+export function childKeyInBackup(instance: KubernetesObject, child: JsonValue | undefined): string {
   const metadata = isJsonObject(child) && isJsonObject(child.metadata) ? child.metadata : child;
   const namespace = instance.metadata.namespace ?? textAt(metadata, "namespace");
   return [groupOf(textAt(child, "apiVersion")), textAt(child, "kind"), namespace, textAt(metadata, "name")].join("/");
 }
 
 /** Records for the children that the status lacks, with what only the backup's record knows, such as that a Job has completed. */
-export function restoredChildren(instance: KubernetesObject, rendered: Rendered, kind: RunningKind): ChildRecord[] {
+export function restoredChildren(
+  instance: KubernetesObject,
+  rendered: InstanceRender,
+  kind: RunningKind,
+): ChildRecord[] {
   const { kinds } = kind.state;
   const record = restoredRecordOf(instance);
   if (record === undefined) return [];
-  const known = new Set(objectsAt(instance, "status", "children").map((child) => placeOfChild(instance, child)));
+  const known = new Set(objectsAt(instance, "status", "children").map((child) => childKeyInBackup(instance, child)));
   const bodies = rendered.children.map(({ value }) => value.toJSON());
-  const wanted = new Map(bodies.map((each) => [placeOfChild(instance, each), each]));
+  const wanted = new Map(bodies.map((each) => [childKeyInBackup(instance, each), each]));
   const namespaces = { former: record.namespace, present: instance.metadata.namespace ?? "" };
   return record.children.flatMap(({ completedSpec, holdsData, reported, nested: _, ...recorded }): ChildRecord[] => {
-    if (known.has(placeOfChild(instance, recorded))) return [];
+    if (known.has(childKeyInBackup(instance, recorded))) return [];
     const resource = kinds.find(({ group, kind }) => group === groupOf(recorded.apiVersion) && kind === recorded.kind);
     const namespace = resource?.namespaced === false ? undefined : (instance.metadata.namespace ?? recorded.namespace);
     const child = { ...recorded, namespace };
-    const body = wanted.get(placeOfChild(instance, child));
+    const body = wanted.get(childKeyInBackup(instance, child));
     const data = holdsData && { holdsData: "it did before the restore" };
     if (!isJsonObject(body)) {
-      const prune = mayVary(rendered.reads) || rendered.missingKind !== undefined ? "AfterNextChange" : "WhenReady";
+      const prune =
+        mayRenderVary(rendered.reads) || rendered.missingKind !== undefined ? "AfterNextChange" : "WhenReady";
       return data && rendered.needs === undefined ? [{ ...child, ...data, prune }] : [];
     }
     if (completedSpec !== undefined) {
-      const jobIn = (place: string): JsonObject => withChecksumIn(place, body, rendered.children, instance, kinds);
+      const jobIn = (place: string): JsonObject =>
+        withChecksumForNamespace(place, body, rendered.children, instance, kinds);
       return [{ ...child, ...completionOf(jobIn, completedSpec, namespaces) }];
     }
     return data || reported ? [{ ...child, ...data, reported }] : [];

@@ -3,7 +3,7 @@ import { type KubernetesObject, textAt } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
 import { expect, test } from "vitest";
 import { annotated, object, parent } from "../../../../../tests/support/fake-pass.ts";
-import { formatInstanceRecord, recordAnnotation } from "../../record/instance-record.ts";
+import { formatInstanceRecord, instanceRecordAnnotation } from "../../record/instance-record.ts";
 import { withRestoredChecksums } from "./config-checksums.ts";
 
 const template = { spec: { containers: [{ envFrom: [{ configMapRef: { name: "a" } }] }] } };
@@ -15,7 +15,7 @@ const render = (mode: string, namespace?: string) => {
 const checksumOf = (targets: readonly { body: KubernetesObject }[]) =>
   textAt(targets[0]?.body, "spec", "template", "metadata", "annotations", CONFIG_CHECKSUM);
 const record = formatInstanceRecord({ uid: "earlier", namespace: "former", name: "shop", children: [] });
-const copy = annotated(parent.object, { [recordAnnotation]: record });
+const copy = annotated(parent.object, { [instanceRecordAnnotation]: record });
 const restored = render("a", "former")[0]?.body;
 const taken = withRestoredChecksums(render("a"), new Map(), copy)[0]?.body;
 

@@ -35,7 +35,7 @@ export function withRestoredChecksums(
 }
 
 /** A rendered Job with the checksum that it would have in a namespace, if it asks for one. */
-export function withChecksumIn(
+export function withChecksumForNamespace(
   namespace: string,
   job: JsonObject,
   rendered: readonly Compiled[],

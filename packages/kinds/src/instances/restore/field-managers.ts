@@ -11,8 +11,8 @@ import {
   otherOwnersOf,
   treeAt,
 } from "@slipway/objects/facts";
-import { recordAnnotation } from "../../record/instance-record.ts";
-import { appliedEntryOf, hasLabelsOf, labelPathsOf } from "../../record/owners.ts";
+import { instanceRecordAnnotation } from "../../record/instance-record.ts";
+import { hasLabelsOf, labelPathsOf, managedFieldsEntryOf } from "../../record/owners.ts";
 import { isSecondOwner } from "../../record/second-owner.ts";
 
 function labelManagersOf(live: KubernetesObject, parent: Parent): readonly ManagedFieldsEntry[] {
@@ -49,7 +49,7 @@ export function reclaimPatch(
   const restorers = labelManagersOf(live, parent);
   if (restorers.length === 0 && entries.length > 0 && hasLabelsOf(parent, live)) return undefined;
   const applied = [parent, ...formers].flatMap(({ fieldManager }) => appliedBy(live, fieldManager) ?? []);
-  const own = appliedEntryOf(parent, live, applied[0], fieldsOf(applied));
+  const own = managedFieldsEntryOf(parent, live, applied[0], fieldsOf(applied));
   const others = entries.filter((entry) => !restorers.includes(entry) && !applied.includes(entry));
   const managedFields = [own, ...others, ...restorers.flatMap(withOnlyRecord)];
   return metadataPatch(live, { labels: { ...live.metadata.labels, ...parent.labels }, managedFields });
@@ -57,7 +57,7 @@ export function reclaimPatch(
 
 /** Reduces a restoring tool's entry to a nested instance's record, by which {@link isRestoredWith} still knows that instance's children. */
 function withOnlyRecord(entry: ManagedFieldsEntry): readonly ManagedFieldsEntry[] {
-  const record = `f:${recordAnnotation}`;
+  const record = `f:${instanceRecordAnnotation}`;
   if (treeAt(entry.fieldsV1, ["f:metadata", "f:annotations", record]) === undefined) return [];
   return [{ ...entry, fieldsV1: { "f:metadata": { "f:annotations": { [record]: {} } } } }];
 }

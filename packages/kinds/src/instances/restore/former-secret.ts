@@ -4,16 +4,16 @@ import { isLostRace } from "@slipway/controller";
 import type { Parent } from "@slipway/deploy/engine";
 import { jsonEquals, type KubernetesObject, memberAt, textMapAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { controllerManager, secretLabel } from "../../definition/names.ts";
+import { controllerFieldManager, generatedSecretLabel } from "../../definition/names.ts";
 import { withInstanceId } from "../../record/parent.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import {
-  fullStemOf,
-  isSecretOf,
-  maxStemLength,
-  notedSecretOf,
-  secretRefOf,
-  secretWith,
+  generatedSecretRefOf,
+  generatedSecretWith,
+  isGeneratedSecretOf,
+  maxSecretStemLength,
+  notedSecretNameOf,
+  secretNameStemOf,
 } from "../secrets/generated-secret.ts";
 
 /**
@@ -23,15 +23,15 @@ import {
 export function findFormerSecret(parent: Parent, kind: RunningKind): KubernetesObject | undefined {
   const { object: instance } = parent;
   const { namespace } = instance.metadata;
-  const [own, noted] = [secretRefOf(parent).name, notedSecretOf(parent)];
+  const [own, noted] = [generatedSecretRefOf(parent).name, notedSecretNameOf(parent)];
   const isNew = memberAt(instance, "status", "children") === undefined;
   // A name that is cut short could be that of another instance's Secret.
-  if (namespace === undefined || fullStemOf(instance).length >= maxStemLength - 1) return undefined;
+  if (namespace === undefined || secretNameStemOf(instance).length >= maxSecretStemLength - 1) return undefined;
   if (noted === own || (noted === undefined && !isNew)) return undefined;
-  const found = kind.children.secretsIn(namespace, fullStemOf(instance)).filter((secret) => {
+  const found = kind.children.secretsIn(namespace, secretNameStemOf(instance)).filter((secret) => {
     const { name, labels } = secret.metadata;
-    const former = withInstanceId(parent, labels?.[secretLabel] ?? "");
-    return name !== own && name === (noted ?? name) && isSecretOf(former, secret);
+    const former = withInstanceId(parent, labels?.[generatedSecretLabel] ?? "");
+    return name !== own && name === (noted ?? name) && isGeneratedSecretOf(former, secret);
   });
   return found.length === 1 ? found[0] : undefined;
 }
@@ -40,9 +40,9 @@ export function findFormerSecret(parent: Parent, kind: RunningKind): KubernetesO
 export async function inheritSecret(parent: Parent, kind: RunningKind): Promise<KubernetesObject | undefined> {
   const former = findFormerSecret(parent, kind);
   const { childClient, signal } = kind.options;
-  if (former === undefined || (await kind.readChild(secretRefOf(parent))) !== undefined) return undefined;
-  const copy = { ...secretWith(parent, {}), data: textMapAt(former, "data") };
-  const created = await childClient.create(copy, { fieldManager: controllerManager, signal });
+  if (former === undefined || (await kind.readChild(generatedSecretRefOf(parent))) !== undefined) return undefined;
+  const copy = { ...generatedSecretWith(parent, {}), data: textMapAt(former, "data") };
+  const created = await childClient.create(copy, { fieldManager: controllerFieldManager, signal });
   kind.children.wrote(created);
   return created;
 }
@@ -50,7 +50,7 @@ export async function inheritSecret(parent: Parent, kind: RunningKind): Promise<
 /** Deletes the Secret from before a restore, if the instance's own has the same values. */
 export async function dropFormerSecret(parent: Parent, former: KubernetesObject, kind: RunningKind): Promise<void> {
   const { childClient, signal } = kind.options;
-  const own = kind.children.of(parent).find((object) => isSecretOf(parent, object));
+  const own = kind.children.of(parent).find((object) => isGeneratedSecretOf(parent, object));
   if (own === undefined || !jsonEquals(own.data, former.data)) return;
   await childClient
     .delete(refOf(former), { preconditions: { uid: former.metadata.uid }, signal })

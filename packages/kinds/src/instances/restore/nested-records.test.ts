@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
-import { formatInstanceRecord, recordAnnotation } from "../../record/instance-record.ts";
-import { parentOf } from "../../record/parent.ts";
-import { inheritRecord } from "./nested-records.ts";
+import { formatInstanceRecord, instanceRecordAnnotation } from "../../record/instance-record.ts";
+import { instanceAsParent } from "../../record/parent.ts";
+import { inheritBackupRecord } from "./nested-records.ts";
 
 test.for([
   { isRestored: true, hasChild: true, inherits: true },
@@ -13,8 +13,8 @@ test.for([
     { namespace: "shop", name: "web" },
   ];
   const record = formatInstanceRecord({ ...place, uid: isRestored ? "former" : "outer", children: [] });
-  const outer = { ...type, metadata: { ...place, uid: "outer", annotations: { [recordAnnotation]: record } } };
-  const { labels } = parentOf(outer, "sites.acme.example");
+  const outer = { ...type, metadata: { ...place, uid: "outer", annotations: { [instanceRecordAnnotation]: record } } };
+  const { labels } = instanceAsParent(outer, "sites.acme.example");
   const ownerReferences = [{ ...type, name: "web", uid: "outer", controller: true }];
   const inner = { ...type, kind: "Store", metadata: { ...place, uid: "inner", labels, ownerReferences } };
   const client = {
@@ -25,6 +25,6 @@ test.for([
   const children = { of: () => (hasChild ? [{ metadata: { ...place, labels } }] : []) };
   const kind = { name: "stores.acme.example", options: { client }, instances: { wrote() {} }, children };
 
-  expect(await inheritRecord(inner, [], kind as never)).toBe(inherits);
+  expect(await inheritBackupRecord(inner, [], kind as never)).toBe(inherits);
   expect(client.patch).toHaveBeenCalledTimes(inherits ? 1 : 0);
 });

@@ -7,22 +7,22 @@ import { builtInScope, type Compiled, conditionOf, groupOf, type KubernetesObjec
 import { refOf } from "@slipway/objects/cluster";
 import { isOwnedBy } from "@slipway/objects/facts";
 import { instanceLabel } from "../../definition/names.ts";
-import { awaitedAnnotation } from "../../record/grant.ts";
+import { awaitedGrantsAnnotation } from "../../record/grant.ts";
 import {
   formatInstanceRecord,
+  instanceRecordAnnotation,
   instanceRecordOf,
   type NestedRecord,
   type RecordedChild,
-  recordAnnotation,
   restoredRecordOf,
 } from "../../record/instance-record.ts";
-import { parentOf } from "../../record/parent.ts";
+import { instanceAsParent } from "../../record/parent.ts";
 import { hookRecordAnnotation, hooksForBackup } from "../../record/stored-hooks.ts";
-import { unpack } from "../cache/packed-object.ts";
+import { unpackObject } from "../cache/packed-object.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { ancestorsOf } from "../cluster/ancestors.ts";
 import { InstanceWriter } from "../cluster/instance-writer.ts";
-import { generatedAnnotation } from "../secrets/generated-secret.ts";
+import { generatedSecretAnnotation } from "../secrets/generated-secret.ts";
 import { hasClaims } from "./restored-claims.ts";
 
 /** Adds the records of the nested instances to their entries in an instance's record. */
@@ -32,11 +32,11 @@ export function withNestedRecords(
   kind: RunningKind,
 ): readonly RecordedChild[] {
   const custom = kind.children
-    .packedOf(parentOf(instance, kind.name))
+    .packedOf(instanceAsParent(instance, kind.name))
     .filter((each) => builtInScope(refOf(each)) === undefined);
   return children.map((child) => {
     const packed = custom.find((each) => isEntryOf(child, each));
-    return packed === undefined ? child : { ...child, nested: nestedRecordOf(unpack(packed)) };
+    return packed === undefined ? child : { ...child, nested: nestedRecordOf(unpackObject(packed)) };
   });
 }
 
@@ -45,8 +45,8 @@ function nestedRecordOf(instance: KubernetesObject): NestedRecord | undefined {
   const record = instanceRecordOf(instance);
   if (record === undefined) return undefined;
   const children = record.children.filter((each) => each.completedSpec ?? each.holdsData ?? each.nested);
-  const [hooks, secret] = [hooksForBackup(instance), instance.metadata.annotations?.[generatedAnnotation]];
-  const awaited = instance.metadata.annotations?.[awaitedAnnotation];
+  const [hooks, secret] = [hooksForBackup(instance), instance.metadata.annotations?.[generatedSecretAnnotation]];
+  const awaited = instance.metadata.annotations?.[awaitedGrantsAnnotation];
   return children.length > 0 || hooks || secret || awaited ? { children, hooks, secret, awaited } : undefined;
 }
 
@@ -56,7 +56,7 @@ function nestedRecordOf(instance: KubernetesObject): NestedRecord | undefined {
  *
  * @returns whether it has done so. The pass must then end, because the record also decides which revision it runs.
  */
-export async function inheritRecord(
+export async function inheritBackupRecord(
   instance: KubernetesObject,
   rendered: readonly Compiled[],
   kind: RunningKind,
@@ -69,17 +69,21 @@ export async function inheritRecord(
   const found = await findAbove(instance, kind);
   if (found === undefined) return false;
   const { namespace, children, hooks, secret, awaited } = found;
-  const former = parentOf({ ...instance, metadata: { name, namespace } }, kind.name);
+  const former = instanceAsParent({ ...instance, metadata: { name, namespace } }, kind.name);
   const objects = kind.children
     .of({ ...former, object: instance })
     .filter(({ metadata }) => metadata.labels?.[instanceLabel] && (metadata.namespace || namespace === ""));
   const isOwned = (object: KubernetesObject): boolean => isOwnedBy(instance, object);
   // A first pass that was cut short has made the objects and claims that are there.
-  if (isNew && kind.children.of(parentOf(instance, kind.name)).some(isOwned)) return false;
+  if (isNew && kind.children.of(instanceAsParent(instance, kind.name)).some(isOwned)) return false;
   if (objects.every(isOwned) && !(isNew && (await hasClaims(instance, rendered, kind)))) return false;
   await new InstanceWriter(instance, kind).annotate({
-    [recordAnnotation]: formatInstanceRecord({ uid: "", namespace, name, children }),
-    ...(isNew && { [hookRecordAnnotation]: hooks, [generatedAnnotation]: secret, [awaitedAnnotation]: awaited }),
+    [instanceRecordAnnotation]: formatInstanceRecord({ uid: "", namespace, name, children }),
+    ...(isNew && {
+      [hookRecordAnnotation]: hooks,
+      [generatedSecretAnnotation]: secret,
+      [awaitedGrantsAnnotation]: awaited,
+    }),
   });
   return true;
 }

@@ -5,15 +5,15 @@ import { giveOwner, lacksOwner } from "@slipway/deploy/internal";
 import { type Compiled, type JsonValue, type KubernetesObject, objectsAt, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isControlledByOther } from "@slipway/objects/facts";
-import { instanceLabel, secretLabel } from "../../definition/names.ts";
+import { generatedSecretLabel, instanceLabel } from "../../definition/names.ts";
 import { restoredRecordOf } from "../../record/instance-record.ts";
 import { hasLabelsOf, isManagedBy } from "../../record/owners.ts";
 import { instanceIdOf, withInstanceId } from "../../record/parent.ts";
 import { ordinaryOwnersOf } from "../../record/second-owner.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
-import { isRefusal } from "../cluster/faults.ts";
+import { isWriteRefusal } from "../cluster/faults.ts";
 import { isInstanceDeleted } from "../cluster/spare-orphans.ts";
-import { placeOfChild } from "./backup-record.ts";
+import { childKeyInBackup } from "./backup-record.ts";
 import { isRestoredWith, reclaimPatch } from "./field-managers.ts";
 import { dropFormerSecret, findFormerSecret } from "./former-secret.ts";
 
@@ -38,11 +38,11 @@ export async function reclaimChildren(
     .filter(({ metadata }) => metadata.managedFields !== undefined || !uids.has(metadata.uid?.slice(0, 8) ?? ""))
     .flatMap((live) => [reclaimPatch(live, parent, formers)].flatMap((patch) => (patch ? { live, patch } : [])));
   const placesOf = (children: readonly JsonValue[]): ReadonlySet<string> =>
-    new Set(children.map((child) => placeOfChild(instance, child)));
+    new Set(children.map((child) => childKeyInBackup(instance, child)));
   const wanted = placesOf(patches.length === 0 ? [] : rendered.map(({ value }) => value.toJSON()));
   const listed = placesOf(restoredRecordOf(instance)?.children ?? []);
   const isOwn = (live: KubernetesObject): boolean => {
-    const place = placeOfChild(instance, live);
+    const place = childKeyInBackup(instance, live);
     if (formers.some((former) => isManagedBy(former, live))) return true;
     if (wanted.has(place)) return !isControlledByOther(live, parent.object);
     return listed.has(place) && (isManagedBy(parent, live) || isRestoredWith(live, parent));
@@ -67,13 +67,13 @@ export async function ownRestoredChildren(parent: Parent, kind: RunningKind): Pr
   const record = restoredRecordOf(instance);
   if (record === undefined || kind.failure !== undefined) return false;
   const { formers, labelled } = findRestored(parent, kind);
-  const listed = new Set(record.children.map((child) => placeOfChild(instance, child)));
+  const listed = new Set(record.children.map((child) => childKeyInBackup(instance, child)));
   const isOwn = (live: KubernetesObject): boolean =>
     [parent, ...formers].some((each) => isManagedBy(each, live)) ||
-    (listed.has(placeOfChild(instance, live)) && isRestoredWith(live, parent));
+    (listed.has(childKeyInBackup(instance, live)) && isRestoredWith(live, parent));
   let isRefused = false;
   const noteRefusal = (error: unknown): undefined => {
-    if (!isRefusal(error)) throw error;
+    if (!isWriteRefusal(error)) throw error;
     isRefused = true;
   };
   for (const found of labelled.filter(isOwn)) {
@@ -101,7 +101,7 @@ function findRestored(parent: Parent, kind: RunningKind): Restored {
   const [{ metadata }, formerSecret] = [parent.object, findFormerSecret(parent, kind)];
   const namespace = metadata.namespace && (restoredRecordOf(parent.object)?.namespace ?? metadata.namespace);
   const before = namespace === metadata.namespace ? undefined : instanceIdOf({ ...metadata, namespace }, kind.name);
-  const ids = new Set([before, formerSecret?.metadata.labels?.[secretLabel]]);
+  const ids = new Set([before, formerSecret?.metadata.labels?.[generatedSecretLabel]]);
   const formers = [...ids].flatMap((id) => (id === undefined ? [] : [withInstanceId(parent, id)]));
   // A cluster-scoped child with a former id still belongs to the original, in its own namespace.
   const labelled = [parent, ...formers]

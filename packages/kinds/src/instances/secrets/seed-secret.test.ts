@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findSeeds } from "./seed-secret.ts";
+import { findSecretSeeds } from "./seed-secret.ts";
 
 const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "db" } };
 
@@ -13,6 +13,6 @@ test.for<[string, Record<string, string>, Record<string, string>, string | undef
   ["bytes that are no text", { a: "NEW" }, { a: "\xff\xfe" }, undefined],
 ])("the seed from %s", ([, stringData, present, value]) => {
   const data = Object.fromEntries(Object.entries(present).map(([key, text]) => [key, btoa(text)]));
-  const seeds = findSeeds({ key: "NEW" }, [{ rendered: { ...secret, stringData }, live: { ...secret, data } }]);
+  const seeds = findSecretSeeds({ key: "NEW" }, [{ rendered: { ...secret, stringData }, live: { ...secret, data } }]);
   expect(seeds.map((seed) => seed.value)).toEqual(value === undefined ? [] : [value]);
 });

@@ -3,7 +3,7 @@ import { type KubernetesObject, textAt, textMapAt } from "@slipway/objects";
 import { decodedDataOf, encodeBase64 } from "@slipway/objects/secrets";
 
 /** A value for `secret(key)`, and the entry of a Secret that it comes from. */
-export interface Seed {
+export interface SecretSeed {
   /** The key of `secret(key)`, as the generated Secret spells it. */
   readonly key: string;
   readonly value: string;
@@ -13,7 +13,7 @@ export interface Seed {
 }
 
 /** The text of an entry of a Secret. `undefined` if it is absent, empty or not UTF-8, which `secret()` cannot return. */
-export function textOfEntry(secret: KubernetesObject | undefined, entry: string): string | undefined {
+export function textOfSecretEntry(secret: KubernetesObject | undefined, entry: string): string | undefined {
   const text = new Map(Object.entries(decodedDataOf(secret))).get(entry);
   return text !== undefined && encodeBase64(text) === textAt(secret, "data", entry) ? text : undefined;
 }
@@ -22,17 +22,17 @@ export function textOfEntry(secret: KubernetesObject | undefined, entry: string)
  * For each of `values` that the render writes into an existing Secret: what that Secret has in its place today. A value that
  * fills a whole entry goes before one inside a longer text, such as a URL, which counts only if the rest is the same.
  */
-export function findSeeds(
+export function findSecretSeeds(
   values: Readonly<Record<string, string>>,
   secrets: readonly { readonly rendered: KubernetesObject; readonly live: KubernetesObject }[],
-): readonly Seed[] {
+): readonly SecretSeed[] {
   const entries = secrets.flatMap(({ rendered, live }) =>
     Object.entries({ ...decodedDataOf(rendered), ...textMapAt(rendered, "stringData") }).map(([entry, text]) => ({
       namespace: live.metadata.namespace ?? "",
       secret: live.metadata.name ?? "",
       entry,
       text,
-      present: textOfEntry(live, entry) ?? "",
+      present: textOfSecretEntry(live, entry) ?? "",
     })),
   );
   const shortestFirst = entries.toSorted((a, b) => a.text.length - b.text.length);
@@ -48,7 +48,7 @@ export function findSeeds(
 }
 
 /** Whether one of the objects holds the value. */
-export function isUsedBy(objects: readonly KubernetesObject[], value: string): boolean {
+export function isValueUsedBy(objects: readonly KubernetesObject[], value: string): boolean {
   const quoted = JSON.stringify(value).slice(1, -1);
   return objects.some((each) => JSON.stringify(each.kind === "Secret" ? decodedDataOf(each) : each).includes(quoted));
 }

@@ -8,10 +8,10 @@ import {
   textAt,
 } from "@slipway/objects";
 import { offeredActionsOf } from "@slipway/objects/facts";
-import { type ActionRecord, actionRecordOf, formatActions } from "../../record/action-record.ts";
+import { type ActionRecord, actionRecordOf, formatActionRecord } from "../../record/action-record.ts";
 import { type DeclaredHook, declaredHooksOf } from "../../record/declared-hooks.ts";
 import { type Verification, verificationsOf } from "../../record/verifications.ts";
-import { isPaused } from "../../release/stored/instance.ts";
+import { isInstancePaused } from "../../release/stored/instance.ts";
 
 /** What a pass knows about an instance's actions. */
 export interface ActionReport {
@@ -27,7 +27,11 @@ export interface ActionReport {
 }
 
 /** Adds `reconciled.actions` to a status. A pass that has got nowhere still takes the requests, and says why they wait. */
-export function withActions(status: JsonObject, instance: KubernetesObject, report: ActionReport = {}): JsonObject {
+export function withActionStatus(
+  status: JsonObject,
+  instance: KubernetesObject,
+  report: ActionReport = {},
+): JsonObject {
   const {
     offered = offeredActionsOf(instance),
     record = actionRecordOf(instance),
@@ -38,7 +42,7 @@ export function withActions(status: JsonObject, instance: KubernetesObject, repo
   const having = (actions: JsonObject): JsonObject => ({ ...status, reconciled: { ...reconciled, actions } });
   if (record === undefined) return having(objectAt(instance, "status", "reconciled", "actions"));
   if (record.serial === 0 && offered.length + hooks.length === 0) return status;
-  const stored: JsonObject = JSON.parse(formatActions(record, instance));
+  const stored: JsonObject = JSON.parse(formatActionRecord(record, instance));
   const open = objectsAt(stored, "runs").filter(({ state }) => state === "Waiting" || state === "Running");
   const first = shorten(waitsFor ?? describeInstance({ ...instance, status }), 500).toWellFormed();
   const later = open[0]?.state === "Running" ? `it starts after the running action ${open[0].action}` : first;
@@ -57,7 +61,7 @@ export function withActions(status: JsonObject, instance: KubernetesObject, repo
 
 function describeInstance(instance: KubernetesObject): string {
   if (instance.metadata.deletionTimestamp !== undefined) return "the instance is being deleted";
-  if (isPaused(instance)) return "the instance is paused";
+  if (isInstancePaused(instance)) return "the instance is paused";
   const ready = conditionOf(instance, "Ready");
   if (ready?.status === "True") return "it is about to start";
   return `the instance is ${conditionOf(instance, "Stalled")?.status === "True" ? "stalled" : "not ready"}: ${textAt(ready, "message")}`;

@@ -12,7 +12,7 @@ const idOf = ({ workload, volume, claim, isFromTemplate }: Mount): string =>
  * @param all the lost mounts, which include `lost`
  * @param gained the wanted mounts of claims that are not mounted yet
  */
-export function successorsOf(lost: Mount, all: readonly Mount[], gained: readonly Mount[]): readonly Mount[] {
+export function successorVolumesOf(lost: Mount, all: readonly Mount[], gained: readonly Mount[]): readonly Mount[] {
   const volumesOf = (mounts: readonly Mount[]): readonly Mount[] =>
     [
       ...groupBy(

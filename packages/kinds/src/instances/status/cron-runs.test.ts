@@ -1,6 +1,6 @@
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
-import { findFailedRun } from "./cron-runs.ts";
+import { findFailedCronRun } from "./cron-runs.ts";
 
 const at = (hour: number): string => `2026-01-01T0${hour}:00:00Z`;
 const owner = { apiVersion: "batch/v1", kind: "CronJob", name: "dump", controller: true };
@@ -27,5 +27,5 @@ test.each<[string, JsonObject, KubernetesObject[], string, string | undefined]>(
   ["another CronJob's Job fails", active, [job("Failed", 2, "2")], "", undefined],
 ])("%s", (_, status, jobs, known, began) => {
   const cronJob = { apiVersion: "batch/v1", kind: "CronJob", metadata: { name: "dump", uid: "1" }, status };
-  expect(findFailedRun(cronJob, jobs, known)?.began).toBe(began);
+  expect(findFailedCronRun(cronJob, jobs, known)?.began).toBe(began);
 });

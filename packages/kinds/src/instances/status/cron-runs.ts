@@ -5,7 +5,7 @@ import { jobs as jobKind } from "@slipway/controller/kinds";
 import { byCodeUnit, conditionOf, type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
 import type { PassContext } from "../context.ts";
 
-export interface FailedRun {
+export interface FailedCronRun {
   readonly began: string;
   readonly message: string;
 }
@@ -15,7 +15,7 @@ export function isCronJob({ apiVersion, kind }: KubernetesObject): boolean {
 }
 
 /** The Jobs beside these CronJobs, as far as the kind can list them. They are not watched, but a scheduled run changes its CronJob's status. */
-export async function listJobsBeside(
+export async function listJobsBesideCronJobs(
   cronJobs: readonly KubernetesObject[],
   { kind, client, signal }: PassContext,
 ): Promise<readonly KubernetesObject[]> {
@@ -33,11 +33,11 @@ export async function listJobsBeside(
  * @param known when the last run began that was seen to fail, or `""`. The status hides a failure while the next run is
  *   active.
  */
-export function findFailedRun(
+export function findFailedCronRun(
   cronJob: KubernetesObject,
   jobs: readonly KubernetesObject[],
   known: string,
-): FailedRun | undefined {
+): FailedCronRun | undefined {
   const own = jobs.filter((job) => isControlledBy(job, cronJob));
   const successes = own.filter((job) => isTrue(job, "Complete")).map((job) => textAt(job, "status", "completionTime"));
   const succeeded = latestOf([textAt(cronJob, "status", "lastSuccessfulTime"), ...successes]);

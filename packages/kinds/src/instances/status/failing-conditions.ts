@@ -16,16 +16,16 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import { isInstance, keyOf } from "@slipway/objects/facts";
 import { formatKey } from "../../definition/names.ts";
-import { type ChildRecords, findRecord, isWantedBy, type LiveObjects } from "../../record/children.ts";
+import { type ChildRecords, findChildRecord, isWantedBy, type LiveObjects } from "../../record/children.ts";
 import { failingConditionsOf } from "../../record/failing-conditions.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
 import { revisionChangeOf } from "../../record/revision-change.ts";
 import { isInOpenRelease } from "../../release/decide/blame.ts";
-import { isInterrupted, isUnproven, revisionHistoryOf } from "../../release/stored/revisions.ts";
-import { latestStatusOf } from "../../release/stored/rollout-status.ts";
+import { isProofInterrupted, isUnproven, revisionHistoryOf } from "../../release/stored/revisions.ts";
+import { latestRolloutStatusOf } from "../../release/stored/rollout-status.ts";
 import type { PassContext } from "../context.ts";
 import { unwatchedFinding } from "../timing.ts";
-import { findFailedRun, isCronJob, listJobsBeside } from "./cron-runs.ts";
+import { findFailedCronRun, isCronJob, listJobsBesideCronJobs } from "./cron-runs.ts";
 
 type Failing = Extract<Finding, { readonly reason: "ConditionFailing" }>;
 
@@ -109,7 +109,7 @@ export async function findFailingConditions(
     const record = wanted.get(key);
     if (record && movedAt) children.set(key, { ...record, movedAt });
   }
-  const jobs = context.cause.isFirst ? [] : await listJobsBeside(cronJobs, context);
+  const jobs = context.cause.isFirst ? [] : await listJobsBesideCronJobs(cronJobs, context);
   const findings = [...children].flatMap(([key, { failing: _, ...record }]) => {
     const [child, before] = [live.get(key), context.recorded.get(key)?.failing];
     if (child === undefined) return [];
@@ -132,12 +132,14 @@ export async function findFailingConditions(
  * Finds the failing conditions for a pass that does not get as far as the children. It may not know what to mask, so it
  * quotes no message.
  */
-export function findFailingAmong(objects: Iterable<KubernetesObject>, instance: KubernetesObject): Findings {
+export function findFailingConditionsAmong(objects: Iterable<KubernetesObject>, instance: KubernetesObject): Findings {
   return [...objects]
     .filter((child) => isWantedBy(instance, child))
     .sort((a, b) => byCodeUnit(keyOf(a), keyOf(b)))
     .flatMap((child) =>
-      failingAmong(conditionsOf(child, readinessOf(child).state === "ready", findRecord(instance, child)?.failing)),
+      failingAmong(
+        conditionsOf(child, readinessOf(child).state === "ready", findChildRecord(instance, child)?.failing),
+      ),
     )
     .map(({ finding }) => ({ ...finding, message: "" }));
 }
@@ -173,8 +175,12 @@ function blameFactsOf(
     now: formatTime(host.now()),
     movedAt: movedAt ?? change?.tree?.movedAt,
     isChanged: change?.state === "Changed" || change?.state === "Recovering",
-    isInOpenRelease: isInOpenRelease({ key, revision: revision.name, change }, history, latestStatusOf(definition)),
-    isUnproven: (name) => isUnproven(name, history) || isInterrupted(key, name, history),
+    isInOpenRelease: isInOpenRelease(
+      { key, revision: revision.name, change },
+      history,
+      latestRolloutStatusOf(definition),
+    ),
+    isUnproven: (name) => isUnproven(name, history) || isProofInterrupted(key, name, history),
   };
 }
 
@@ -189,7 +195,7 @@ function conditionsOf(
   jobs: readonly KubernetesObject[] = [],
 ): readonly Seen[] {
   if (isCronJob(object)) {
-    const run = findFailedRun(object, jobs, textAt(notes, lastRun.type, "began"));
+    const run = findFailedCronRun(object, jobs, textAt(notes, lastRun.type, "began"));
     if (run === undefined) return [];
     const finding = { ...quote(lastRun, "reason"), ...run, child: refOf(object) };
     return [{ id: lastRun.type, health: "failing", began: run.began, finding }];

@@ -1,18 +1,23 @@
 import { conditionOf, type KubernetesObject } from "@slipway/objects";
 import { reconciling } from "../../definition/outcome.ts";
 import { briefFaultMs } from "../timing.ts";
-import type { Ranking } from "./rank-findings.ts";
+import type { RankedFindings } from "./rank-findings.ts";
 
 /** Lets an instance wait, instead of stalling, while a fault may still pass. */
 export class FaultTimer {
-  #present: { readonly fault: Ranking["fault"]; readonly sinceMs: number } | undefined;
+  #present: { readonly fault: RankedFindings["fault"]; readonly sinceMs: number } | undefined;
 
   /**
    * Makes a wait of a stall whose fault has not lasted long yet.
    * @param reported the instance, if its status is about the same spec and revision as `report`
    * @param deadlineMs how long an outage may last
    */
-  soften(report: Ranking, reported: KubernetesObject | undefined, nowMs: number, deadlineMs: number): Ranking {
+  soften(
+    report: RankedFindings,
+    reported: KubernetesObject | undefined,
+    nowMs: number,
+    deadlineMs: number,
+  ): RankedFindings {
     const before = reported === undefined ? undefined : this.#present;
     const fault = report.fault === "quota" && before?.fault === "swap" ? "swap" : report.fault;
     this.#present = fault && { fault, sinceMs: before?.fault === fault ? before.sinceMs : nowMs };

@@ -15,8 +15,8 @@ import { keyOf, lastMoveOf, type RevisionMove, recentMoves, storedFindingsOf } f
 import { instanceLabel } from "../../definition/names.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
 import { isManagedBy } from "../../record/owners.ts";
-import { isPaused } from "../../release/stored/instance.ts";
-import { onlyInforms } from "./wording.ts";
+import { isInstancePaused } from "../../release/stored/instance.ts";
+import { findingOnlyInforms } from "./wording.ts";
 
 export interface PassFacts {
   readonly parent: Parent;
@@ -37,8 +37,8 @@ export interface PassFacts {
  */
 export function findNewRevisions({ parent, objects, revision, findings, own = {}, now }: PassFacts): Findings {
   const { object: instance } = parent;
-  if (isPaused(instance)) return [];
-  if (findings.every(onlyInforms)) {
+  if (isInstancePaused(instance)) return [];
+  if (findings.every(findingOnlyInforms)) {
     if (instance.metadata.labels?.[instanceLabel] === undefined) return [];
     if (isQuiet(instance, own)) return movesBelow(instance).map(findingOfMove);
   }
@@ -48,7 +48,7 @@ export function findNewRevisions({ parent, objects, revision, findings, own = {}
     .flatMap((each) => [lastMoveOf(each) ?? [], movesBelow(each)].flat());
   // A move that this pass makes is noted only in the status that follows it.
   const itself = revision === textAt(instance, "status", "revision") ? lastMoveOf(instance) : undefined;
-  const moves = itself === undefined || findings.every(onlyInforms) ? below : [...below, itself];
+  const moves = itself === undefined || findings.every(findingOnlyInforms) ? below : [...below, itself];
   return recentMoves(moves, instance, now).map(findingOfMove);
 }
 

@@ -2,9 +2,9 @@
 
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
-import { findingRows, onlyInforms, sentencesOf } from "./wording.ts";
+import { findingOnlyInforms, findingRows, sentencesOfFindings } from "./wording.ts";
 
-export interface Ranking extends Pick<Finding, "fault" | "recheckMs"> {
+export interface RankedFindings extends Pick<Finding, "fault" | "recheckMs"> {
   readonly outcome: ReconcileOutcome;
   /** The findings that cause the outcome, and then all that only inform. @default none */
   readonly findings?: Findings | undefined;
@@ -18,13 +18,13 @@ const order: readonly string[] = Object.keys(findingRows);
  * Chooses the finding that decides an instance's conditions, and words their message.
  * @param isLate whether the instance has waited past its kind's deadline
  */
-export function rankFindings(found: Findings, isLate = false): Ranking {
+export function rankFindings(found: Findings, isLate = false): RankedFindings {
   const sorted = found.toSorted((a, b) => order.indexOf(a.reason) - order.indexOf(b.reason));
-  const lead = sorted.find((each) => !onlyInforms(each));
-  const notes = sorted.filter((each) => onlyInforms(each) && !(lead && findingRows[each.reason].onlyIfReady));
+  const lead = sorted.find((each) => !findingOnlyInforms(each));
+  const notes = sorted.filter((each) => findingOnlyInforms(each) && !(lead && findingRows[each.reason].onlyIfReady));
   if (lead === undefined) {
     const said = notes.filter(({ reason }) => !findingRows[reason].isSilentIfReady);
-    const message = ["All children are ready", ...sentencesOf(said)].join(". ");
+    const message = ["All children are ready", ...sentencesOfFindings(said)].join(". ");
     const [outcome, recheckMs] = [{ state: "ready", reason: "Ready", message } as const, earliestOf(notes)];
     return { outcome, findings: notes, polls: recheckMs !== undefined, recheckMs };
   }
@@ -32,9 +32,12 @@ export function rankFindings(found: Findings, isLate = false): Ranking {
   // A child that is not ready is the likely reason why a value is missing.
   const related = lead.reason === "ValueNeeded" ? ["ChildFailed", "ChildNotReady"] : [];
   const causes = sorted.filter(({ reason }) => reason === lead.reason || related.includes(reason));
-  const cause = sentencesOf(causes).join("; ");
+  const cause = sentencesOfFindings(causes).join("; ");
   const added = notes.filter((note) => (hasNotes || findingRows[note.reason].followsAny) && !isQuoted(note, cause));
-  const message = sentencesOf(added).reduce((text, note) => `${text.endsWith(".") ? text : `${text}.`} ${note}`, cause);
+  const message = sentencesOfFindings(added).reduce(
+    (text, note) => `${text.endsWith(".") ? text : `${text}.`} ${note}`,
+    cause,
+  );
   const hasFailedChild = hasNotes && sorted.some(({ reason }) => reason === "ChildFailed");
   const stall = stalls ?? (expires && (isLate || hasFailedChild) ? "Waiting" : undefined);
   const wait: ReconcileOutcome =
@@ -50,12 +53,12 @@ function isQuoted(note: Finding, cause: string): boolean {
   if (note.reason === "ConditionFailing")
     return cause.includes(note.child.name) && cause.includes(note.message || note.cause || note.type);
   if (note.reason !== "NewRevision" && note.from === undefined) return false;
-  return sentencesOf([note, { ...note, from: undefined }]).some((sentence) => cause.includes(sentence));
+  return sentencesOfFindings([note, { ...note, from: undefined }]).some((sentence) => cause.includes(sentence));
 }
 
 /** Whether the status that `render` has returned is written. It must not announce children that are refused or put off. */
 export function showsOwnStatus(findings: Findings): boolean {
-  const causes = findings.filter((each) => !onlyInforms(each)).map(({ reason }) => reason);
+  const causes = findings.filter((each) => !findingOnlyInforms(each)).map(({ reason }) => reason);
   const others = causes.filter((reason) => !["HookRunning", "HookFailed", "HookRefused"].includes(reason));
   if (others.length < causes.length && (others.includes("ChildNotReady") || others.includes("ChildFailed")))
     return false;

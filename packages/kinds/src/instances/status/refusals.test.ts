@@ -2,7 +2,7 @@ import { createTarget, mountsOf } from "@slipway/deploy/engine";
 import { ApiStatusError, failure } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { fakePass, mounting, object, ownedBy } from "../../../../../tests/support/fake-pass.ts";
-import { type ChildProblem, faultAmong, findingOfRefusal } from "./refusals.ts";
+import { type ChildProblem, findingOfRefusal, transientFaultAmong } from "./refusals.ts";
 
 const web = object("Deployment/web");
 const target = createTarget(web);
@@ -121,5 +121,5 @@ test.for<[ChildProblem[], string | undefined]>([
   [[outage, invalid], undefined],
   [[outage, foreign], undefined],
 ])("problems may pass by themselves only if each of them may: case %#", ([problems, fault]) => {
-  expect(faultAmong(problems)).toBe(fault);
+  expect(transientFaultAmong(problems)).toBe(fault);
 });

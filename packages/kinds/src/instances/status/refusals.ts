@@ -9,11 +9,11 @@ import { listSome } from "../../definition/names.ts";
 import { adoptionMarkOf, isAdoptable } from "../../record/adoption-marks.ts";
 import type { Finding } from "../../record/findings.ts";
 import { kubectlArgumentsFor } from "../../record/kubectl-arguments.ts";
-import { describeValue } from "../../record/unique-values.ts";
-import { type Fault, faultOf } from "../cluster/faults.ts";
+import { describeUniqueValue } from "../../record/unique-values.ts";
+import { type TransientFault, transientFaultOf } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { describeRefusedCosts, type RefusedCosts } from "./refused-costs.ts";
-import { annotateLine, pasteAdvice } from "./remedies.ts";
+import { describeRefusedConsequences, type RefusedConsequences } from "./refused-costs.ts";
+import { annotateSnippet, pasteSnippetAdvice } from "./remedies.ts";
 
 /** Why one child cannot be written. */
 export type ChildProblem = {
@@ -27,22 +27,24 @@ export type ChildProblem = {
   | { readonly is: "value taken"; readonly values: readonly string[]; readonly isHandover: boolean }
   /** The server has refused the child. `reason` has the words of `@slipway/deploy`, if that has planned the change. */
   | { readonly is: "refused"; readonly reason?: string }
-  | ({ readonly is: "irreplaceable"; readonly change: Replacement } & Obstacle)
+  | ({ readonly is: "irreplaceable"; readonly change: ChildReplacement } & ReplacementObstacle)
 );
 
-export type Replacement = Extract<Change, { action: "recreate" }>;
+export type ChildReplacement = Extract<Change, { action: "recreate" }>;
 
 /** What keeps a child from being replaced. */
-export type Obstacle =
+export type ReplacementObstacle =
   | { readonly obstacle: "data"; readonly data: string }
   | { readonly obstacle: "adoption" | "its kind" }
   | { readonly obstacle: "no mark"; readonly wanted: readonly KubernetesObject[] };
 
 /** Why nothing of a render may be written. `reason` has the words of `@slipway/deploy`. */
-export type Refusal = { readonly is: "invalid" | "too many deletions"; readonly reason: string } | RefusedCosts;
+export type RenderRefusal =
+  | { readonly is: "invalid" | "too many deletions"; readonly reason: string }
+  | RefusedConsequences;
 
 interface Refused {
-  readonly refusal?: Refusal | undefined;
+  readonly refusal?: RenderRefusal | undefined;
   readonly problems: readonly ChildProblem[];
 }
 
@@ -50,17 +52,17 @@ type Wording = Pick<PassContext, "parent" | "secrets" | "cause">;
 
 export type RefusalFinding = Finding & {
   readonly reason: "ApplyFailed" | "NotAllowed" | "NotOwned";
-  readonly fault?: Fault | undefined;
+  readonly fault?: TransientFault | undefined;
 };
 
 /** The objects that have the names of children, and are not the parent's. */
-export function foreignAmong(problems: readonly ChildProblem[]): readonly KubernetesObject[] {
+export function foreignObjectsAmong(problems: readonly ChildProblem[]): readonly KubernetesObject[] {
   return problems.flatMap((each) => (each.is === "foreign" ? each.live : []));
 }
 
 /** The fault behind some problems, if every one of them has a cause that may pass. */
-export function faultAmong(problems: readonly ChildProblem[]): Fault | undefined {
-  const faults = problems.map(({ error }) => faultOf(error));
+export function transientFaultAmong(problems: readonly ChildProblem[]): TransientFault | undefined {
+  const faults = problems.map(({ error }) => transientFaultOf(error));
   return faults.includes(undefined) ? undefined : (faults.find((each) => each !== "outage") ?? faults[0]);
 }
 
@@ -68,11 +70,11 @@ export function faultAmong(problems: readonly ChildProblem[]): Fault | undefined
 export function findingOfRefusal({ refusal, problems }: Refused, context: Wording): RefusalFinding | undefined {
   if (refusal?.is === "costs") {
     const more = findingOfRefusal({ problems }, context)?.message ?? [];
-    return { reason: "NotAllowed", message: [describeRefusedCosts(refusal, context)].concat(more).join(" ") };
+    return { reason: "NotAllowed", message: [describeRefusedConsequences(refusal, context)].concat(more).join(" ") };
   }
   if (refusal) return { reason: refusal.is === "invalid" ? "ApplyFailed" : "NotAllowed", message: refusal.reason };
   if (problems.length === 0) return undefined;
-  const [foreign, { parent }] = [foreignAmong(problems), context];
+  const [foreign, { parent }] = [foreignObjectsAmong(problems), context];
   const message = problems
     .filter(({ is }) => foreign.length === 0 || is === "foreign")
     .map((each) => describeChildProblem(each, context))
@@ -82,7 +84,7 @@ export function findingOfRefusal({ refusal, problems }: Refused, context: Wordin
     const wait = problems.some(({ holdsHooks }) => holdsHooks)
       ? "the pre-upgrade hook waits until this is corrected: "
       : "";
-    return { reason: "ApplyFailed", message: wait + message, fault: faultAmong(problems) };
+    return { reason: "ApplyFailed", message: wait + message, fault: transientFaultAmong(problems) };
   }
   const commands = foreign.map((live) =>
     remedy("AdoptChild", kubectlArgumentsFor(live), adoptionMarkOf(parent.object, live)),
@@ -101,12 +103,12 @@ export function describeChildProblem(problem: ChildProblem, context: Wording): s
       return `${formatReference(target.ref)} already exists${owner === undefined ? "" : ` and belongs to ${owner}`}`;
     }
     case "value taken": {
-      const values = `${problem.values.map(describeValue).join(" and ")} ${problem.values.length > 1 ? "are" : "is"}`;
+      const values = `${problem.values.map(describeUniqueValue).join(" and ")} ${problem.values.length > 1 ? "are" : "is"}`;
       return `${formatReference(target.ref)}: ${values} already taken. Choose another, or wait until it is free`;
     }
     case "refused":
       return problem.reason === undefined
-        ? describeError(target, error)
+        ? describeRequestError(target, error)
         : describeProblem(target, target.ref, problem.reason);
     case "irreplaceable":
       return describeProblem(target, target.ref, describeObstacle(problem, problem.change, context));
@@ -114,14 +116,17 @@ export function describeChildProblem(problem: ChildProblem, context: Wording): s
 }
 
 /** Words the error of a request about one object. */
-export function describeError(target: Target, error: unknown): string {
+export function describeRequestError(target: Target, error: unknown): string {
   const fact = explain(error, target.body);
   const advice = fact.includes("permissions not currently held:") ? ". Add them to the kind's rules." : "";
   return describeProblem(target, target.ref, fact + advice);
 }
 
-/** Says why a child cannot be replaced, and what to do. It never advises a deletion, after which the old code may make the child again. */
-function describeObstacle(found: Obstacle, change: Replacement, context: Wording): string {
+/**
+ * Says why a child cannot be replaced, and what to do. Deleting the child by hand is never the advice, because the instance's old
+ * revision could create it again as it was.
+ */
+function describeObstacle(found: ReplacementObstacle, change: ChildReplacement, context: Wording): string {
   const { ref, body } = change.target;
   if (found.obstacle === "data" && change.consented && isJob(ref)) {
     const consent = remedy("ReleaseChild", kubectlArgumentsFor(change.live));
@@ -138,13 +143,13 @@ function describeObstacle(found: Obstacle, change: Replacement, context: Wording
     case "no mark": {
       const rendering = { wanted: found.wanted, instance: context.parent.object.metadata.name ?? "" };
       const effect = isJob(ref) ? "To run it again" : "To replace it, which interrupts service";
-      return `${fields}. ${effect}, the kind's author can ${pasteAdvice} ${annotateLine("AllowReplacement", body, rendering)}`;
+      return `${fields}. ${effect}, the kind's author can ${pasteSnippetAdvice} ${annotateSnippet("AllowReplacement", body, rendering)}`;
     }
   }
 }
 
 /** The server's words, with the values that differ in the fields that it names. */
-function describeImmutable({ fields, differences = [] }: Replacement, { secrets }: Wording): string {
+function describeImmutable({ fields, differences = [] }: ChildReplacement, { secrets }: Wording): string {
   const named = fields.map((field) => field.split(/[: ]/, 1).join());
   const values = differences
     .filter(({ path }) => named.some((name) => path.startsWith(name)))

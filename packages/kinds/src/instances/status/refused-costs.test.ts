@@ -2,7 +2,7 @@ import { describeConsequence, findConsequences, mountsOf } from "@slipway/deploy
 import type { KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
 import type { PassContext } from "../context.ts";
-import { describeRefusedCosts } from "./refused-costs.ts";
+import { describeRefusedConsequences } from "./refused-costs.ts";
 
 function database({
   name = "shop-db",
@@ -33,7 +33,7 @@ async function wordsFor(next: KubernetesObject): Promise<{ summary: string; refu
   } as unknown as PassContext; // the wording reads only these fields
   return {
     summary: refused.map((each) => describeConsequence(each).text).join(),
-    refusal: describeRefusedCosts({ is: "costs", refused, gained: mountsOf(next), wanted: [next] }, context),
+    refusal: describeRefusedConsequences({ is: "costs", refused, gained: mountsOf(next), wanted: [next] }, context),
   };
 }
 

@@ -15,21 +15,21 @@ import { listSome } from "../../definition/names.ts";
 import type { KeptClaim } from "../../guest/amend-children.ts";
 import { kubectlArgumentsFor } from "../../record/kubectl-arguments.ts";
 import type { PassContext } from "../context.ts";
-import { successorsOf } from "./claim-successors.ts";
+import { successorVolumesOf } from "./claim-successors.ts";
 import {
-  annotateLine,
+  annotateSnippet,
   claimCommands,
-  dataPathLine,
-  keepClaimLine,
+  dataPathSnippet,
+  keepClaimSnippet,
   keptClaimOf,
-  pasteAdvice,
+  pasteSnippetAdvice,
   type RenderedInstance,
-  replacementLine,
+  replacementSnippet,
   unmountCommand,
-  unmountLine,
+  unmountSnippet,
 } from "./remedies.ts";
 
-export interface RefusedCosts {
+export interface RefusedConsequences {
   readonly is: "costs";
   readonly refused: readonly Consequence[];
   /** The wanted mounts of claims that nothing mounts yet. */
@@ -40,10 +40,10 @@ export interface RefusedCosts {
 type Having<Reason> = Consequence & { readonly reason: Reason };
 
 /** What the advice depends on. With `isParents`, an outer kind's code asks for the change, so a line in this kind's code is no remedy. */
-type Setting = RenderedInstance & Pick<RefusedCosts, "gained"> & { readonly isParents: boolean };
+type Setting = RenderedInstance & Pick<RefusedConsequences, "gained"> & { readonly isParents: boolean };
 
-export function describeRefusedCosts(
-  { refused, gained, wanted }: RefusedCosts,
+export function describeRefusedConsequences(
+  { refused, gained, wanted }: RefusedConsequences,
   { parent, cause }: Pick<PassContext, "parent" | "cause">,
 ): string {
   const setting = { wanted, gained, instance: parent.object.metadata.name ?? "", isParents: cause.by.has("parent") };
@@ -83,20 +83,20 @@ function describeUnmounted(
   const choicesFor = (each: Mount): readonly KeptClaim[] =>
     setting.isParents
       ? []
-      : successorsOf(each, lost, setting.gained).flatMap((next) => keptClaimOf(each, next, setting) ?? []);
-  const lines = choicesFor(mount).map(keepClaimLine);
+      : successorVolumesOf(each, lost, setting.gained).flatMap((next) => keptClaimOf(each, next, setting) ?? []);
+  const lines = choicesFor(mount).map(keepClaimSnippet);
   const ofWorkload = byVolume(all).flatMap(([each]) =>
     each.mount.workload === mount.workload ? choicesFor(each.mount).slice(0, 1) : [],
   );
-  const mark = lines.length === 1 ? replacementLine(mount.workload, ofWorkload, setting) : undefined;
+  const mark = lines.length === 1 ? replacementSnippet(mount.workload, ofWorkload, setting) : undefined;
   const choice = lines.length > 1 ? "choose the volume that is to have it, and " : "";
   return [
     `the new code would unmount the claim ${namesOf(found)}, which ${kind}/${metadata.name} has at ${mount.paths[0]}.`,
     lines.length > 0
-      ? `${leadToKeepClaim(mount, successorsOf(mount, lost, setting.gained), setting)} ${choice}${pasteAdvice} ${lines.join(" or ")}`
+      ? `${leadToKeepClaim(mount, successorVolumesOf(mount, lost, setting.gained), setting)} ${choice}${pasteSnippetAdvice} ${lines.join(" or ")}`
       : `To keep it, ${howToKeep(mount, setting)}.`,
     ...(mark ? [`The StatefulSet then has to be replaced, which interrupts service, so also add: ${mark}`] : []),
-    `Only if its data is to be left behind, ${adviseUnmounting(found, setting, lines.length > 0 ? "use" : pasteAdvice)}`,
+    `Only if its data is to be left behind, ${adviseUnmounting(found, setting, lines.length > 0 ? "use" : pasteSnippetAdvice)}`,
   ];
 }
 
@@ -134,7 +134,7 @@ function describeCovered(found: OfMounts<Having<"ClaimCovered">>, setting: Setti
   return [
     `the new code would give ${container} the claim ${by} at ${path}, where it has data of the claim ${namesOf(found)}.`,
     `To keep that data in use, leave its claim at ${path} and give the other one a path of its own, for example with the chart's values for persistence.`,
-    `Only if the data there is to be left behind, or a hook copies it, ${adviseUnmounting(found, setting, pasteAdvice)}`,
+    `Only if the data there is to be left behind, or a hook copies it, ${adviseUnmounting(found, setting, pasteSnippetAdvice)}`,
   ];
 }
 
@@ -150,8 +150,8 @@ function describeRepointed(found: OfMounts<Having<"DataFolderChanged">>, setting
   }
   const paths = [...new Set(found.map((each) => each.to))].join();
   const claims = `pvc ${[...new Set(found.map((each) => each.ref.name))].join(" ")} -n ${ref.namespace}`;
-  const line = setting.isParents ? undefined : dataPathLine(mount, paths, setting);
-  const consent = line ? `${pasteAdvice} ${line}` : `run ${remedy("RepointClaim", claims, shellWord(paths))}.`;
+  const line = setting.isParents ? undefined : dataPathSnippet(mount, paths, setting);
+  const consent = line ? `${pasteSnippetAdvice} ${line}` : `run ${remedy("RepointClaim", claims, shellWord(paths))}.`;
   return [
     path === to
       ? `the new code would no longer mount the same folder of the claim ${namesOf(found)} at ${path}, where ${variable} of ${container} points.`
@@ -166,7 +166,7 @@ function namesOf(found: readonly Consequence[]): string {
 }
 
 function adviseUnmounting(found: OfMounts<{ readonly mount: Mount }>, setting: Setting, lead: string): string {
-  const line = setting.isParents ? undefined : unmountLine(found[0].mount, setting);
+  const line = setting.isParents ? undefined : unmountSnippet(found[0].mount, setting);
   return line ? `${lead} ${line}` : `run ${unmountCommand(found.map(({ mount }) => mount))}.`;
 }
 
@@ -196,7 +196,7 @@ function describeScaledAway(
   const consent =
     set === undefined || setting.isParents
       ? `run ${claimCommands("ReleaseChild", claims)}.`
-      : `${pasteAdvice} ${annotateLine("AllowPrune", set, setting)}`;
+      : `${pasteSnippetAdvice} ${annotateSnippet("AllowPrune", set, setting)}`;
   return [
     `the new code would ${change}, and its retention policy would delete the claim ${listClaims(claims)}.`,
     "To keep it, keep the replicas, or set persistentVolumeClaimRetentionPolicy.whenScaled to Retain.",

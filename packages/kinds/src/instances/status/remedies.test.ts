@@ -4,8 +4,8 @@ import { expect, test } from "vitest";
 import { annotate, keepClaim } from "../../author/upgrade.ts";
 import { amendChildren } from "../../guest/amend-children.ts";
 import { beginRender } from "../../guest/render-state.ts";
-import { successorsOf } from "./claim-successors.ts";
-import { annotateLine, keepClaimLine, keptClaimOf } from "./remedies.ts";
+import { successorVolumesOf } from "./claim-successors.ts";
+import { annotateSnippet, keepClaimSnippet, keptClaimOf } from "./remedies.ts";
 
 const claim = (name: string) => ({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name } });
 const set = (name: string, volume: string, claimName?: string): KubernetesObject => ({
@@ -39,10 +39,10 @@ test.each<[string, (name: string, v: number) => KubernetesObject[]]>([
   const wanted = render("shop", 2);
   const gained = wanted.slice(0, 1).flatMap((each) => mountsOf(each));
   const [kept] = findUnmounted(render("shop", 1), wanted, "").map((lost) =>
-    keptClaimOf(lost, successorsOf(lost, [lost], gained)[0] ?? lost, { wanted, instance: "shop" }),
+    keptClaimOf(lost, successorVolumesOf(lost, [lost], gained)[0] ?? lost, { wanted, instance: "shop" }),
   );
   for (const name of ["shop", "redis1", "data"])
-    expect(paste(kept && keepClaimLine(kept), name, render(name, 2))).toEqual(render(name, 1));
+    expect(paste(kept && keepClaimSnippet(kept), name, render(name, 2))).toEqual(render(name, 1));
 });
 
 test.each<[(name: string) => string[]]>([
@@ -50,7 +50,7 @@ test.each<[(name: string) => string[]]>([
   [(name) => [name, `${name}-worker`]],
   [(name) => [`${name}-app-web-c8${name.length}abcde`, `${name}-app-db-c8123456`]],
 ])("a line annotates the same one child of each instance: %#", (names) => {
-  const line = annotateLine("AllowPrune", claim(names("shop")[0] ?? ""), {
+  const line = annotateSnippet("AllowPrune", claim(names("shop")[0] ?? ""), {
     wanted: names("shop").map(claim),
     instance: "shop",
   });
@@ -80,7 +80,7 @@ test("each lost volume gets the new one that is most like it, or else the one th
   const lost = [mount("a", "a", "/a", "alerts"), mount("b", "b", "/b", "db")].flat();
   const namesFor = (gained: readonly Mount[]) =>
     lost.map((each) =>
-      successorsOf(each, lost, gained)
+      successorVolumesOf(each, lost, gained)
         .map(({ volume }) => volume)
         .join(),
     );

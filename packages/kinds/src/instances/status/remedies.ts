@@ -12,14 +12,14 @@ export interface RenderedInstance {
   readonly wanted: readonly KubernetesObject[];
 }
 
-export const pasteAdvice = 'begin render with this call from "slipway/kinds":';
+export const pasteSnippetAdvice = 'begin render with this call from "slipway/kinds":';
 
 /** The hash with which core ends a generated name. It differs between instances. */
 const generatedEnd = /-c8[0-9a-f]{6}(?:-[\d*]+)?$/;
 
 const nameOf = ({ metadata }: KubernetesObject): string => metadata.name ?? "";
 
-export function annotateLine(
+export function annotateSnippet(
   name: "AllowPrune" | "AllowReplacement",
   child: KubernetesObject,
   rendering: RenderedInstance,
@@ -28,7 +28,7 @@ export function annotateLine(
 }
 
 /** The call of `annotate` that allows unmounting a claim, or `undefined` if no child is left to carry the annotation. */
-export function unmountLine(
+export function unmountSnippet(
   { claim, workload, isFromTemplate }: Mount,
   rendering: RenderedInstance,
 ): string | undefined {
@@ -38,7 +38,7 @@ export function unmountLine(
 }
 
 /** The call of `annotate` that allows another data path, or `undefined` if no child is left to carry the annotation. */
-export function dataPathLine({ workload }: Mount, path: string, rendering: RenderedInstance): string | undefined {
+export function dataPathSnippet({ workload }: Mount, path: string, rendering: RenderedInstance): string | undefined {
   const carrier = carrierFor(workload, rendering);
   const steps = path.split("/").map((step) => replaceWords(step, rendering.instance, "{name}"));
   return carrier && remedy("AllowDataPath", carrier, JSON.stringify(steps.join("/")));
@@ -95,7 +95,7 @@ export function keptClaimOf(lost: Mount, next: Mount, { wanted, instance }: Rend
   };
 }
 
-export function keepClaimLine({ workload, volume, earlier }: KeptClaim): string {
+export function keepClaimSnippet({ workload, volume, earlier }: KeptClaim): string {
   const fields = Object.entries(earlier).map(([key, name]) => `${key}: ${JSON.stringify(name)}`);
   return remedy("KeepClaim", `${JSON.stringify(workload)}, ${JSON.stringify(volume)}, { ${fields.join(", ")} }`);
 }
@@ -104,7 +104,7 @@ export function keepClaimLine({ workload, volume, earlier }: KeptClaim): string 
  * The call of `annotate` that allows replacing a StatefulSet, if with its earlier claims it differs from the live one
  * in an immutable field.
  */
-export function replacementLine(
+export function replacementSnippet(
   live: KubernetesObject,
   keptClaims: readonly KeptClaim[],
   rendering: RenderedInstance,
@@ -116,7 +116,7 @@ export function replacementLine(
   if (live.kind !== "StatefulSet" || given === undefined || next === undefined) return undefined;
   const isMarked = given.metadata.annotations?.[REPLACE_ON_CHANGE] === "true";
   const differs = immutableDifferences(live, next).some(({ keep }) => keep === undefined);
-  return differs && !isMarked ? annotateLine("AllowReplacement", given, rendering) : undefined;
+  return differs && !isMarked ? annotateSnippet("AllowReplacement", given, rendering) : undefined;
 }
 
 /** The shortest end of the child's name that tells it from the others of its kind. */

@@ -8,8 +8,8 @@ import type { SecretValues } from "@slipway/objects/secrets";
 import type { Finding, Findings } from "../../record/findings.ts";
 import { isManagedBy } from "../../record/owners.ts";
 import type { PassContext } from "../context.ts";
-import type { Ranking } from "./rank-findings.ts";
-import { findingRows, onlyInforms, sentencesOf } from "./wording.ts";
+import type { RankedFindings } from "./rank-findings.ts";
+import { findingOnlyInforms, findingRows, sentencesOfFindings } from "./wording.ts";
 
 const most = { findings: 30, ofOneReason: 10, characters: 500 } as const;
 
@@ -27,7 +27,7 @@ export function maskFinding(finding: Finding, secrets: SecretValues): Finding {
   if (finding.reason === "ConditionFailing")
     return { ...finding, cause: mask(finding.cause), message: mask(finding.message) };
   if ("hooks" in finding) return { ...finding, hooks: mask(finding.hooks) };
-  if (onlyInforms(finding) && finding.reason !== "HookAwaitsChildren")
+  if (findingOnlyInforms(finding) && finding.reason !== "HookAwaitsChildren")
     return "message" in finding ? { ...finding, message: mask(finding.message) } : finding;
   const { child: ref } = finding;
   const child = ref && { ...ref, namespace: mask(ref.namespace), name: mask(ref.name) };
@@ -35,13 +35,13 @@ export function maskFinding(finding: Finding, secrets: SecretValues): Finding {
 }
 
 /** The stored form of a pass's findings, or `undefined` if there is nothing to store. */
-export function formatFindings({ findings = [], outcome }: Ranking): JsonObject | undefined {
+export function formatFindings({ findings = [], outcome }: RankedFindings): JsonObject | undefined {
   const brief = (text: string): string => shortenAroundRemedies(text, most.characters).toWellFormed();
   const some = [...groupBy(findings, ({ reason }) => reason).values()].flatMap((all) => all.slice(0, most.ofOneReason));
   const items = some.slice(0, most.findings).flatMap((finding) =>
-    sentencesOf([{ ...finding, from: undefined }]).map((message) => ({
+    sentencesOfFindings([{ ...finding, from: undefined }]).map((message) => ({
       reason: finding.reason,
-      effect: onlyInforms(finding) ? "informs" : outcome.state === "stalled" ? "stalls" : "waits",
+      effect: findingOnlyInforms(finding) ? "informs" : outcome.state === "stalled" ? "stalls" : "waits",
       ...(finding.child && { child: { ...finding.child, name: brief(finding.child.name) } }),
       ...(finding.from && { from: { ...finding.from } }),
       facts: mapFacts(finding, brief),

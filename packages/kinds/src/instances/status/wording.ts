@@ -231,12 +231,12 @@ export const findingRows: { readonly [Reason in Finding["reason"]]: Row<Finding 
   },
 };
 
-export function onlyInforms({ reason }: Finding): boolean {
+export function findingOnlyInforms({ reason }: Finding): boolean {
   return (findingRows[reason].stalls ?? findingRows[reason].waits) === undefined;
 }
 
 /** Words findings in the order of the table. */
-export function sentencesOf(findings: Findings): readonly string[] {
+export function sentencesOfFindings(findings: Findings): readonly string[] {
   if (findings.length === 0) return [];
   return Object.entries<Row<never>>(findingRows).flatMap(([reason, { says, lists }]) => {
     const items = findings.flatMap((each) => (each.reason === reason ? says(each as never) : [])); // it has this row's facts

@@ -9,7 +9,7 @@ import {
   recordOf,
   withMetadata,
 } from "../../../../../tests/support/fake-pass.ts";
-import { deleteCopy } from "./delete-copy.ts";
+import { deleteRestoredDuplicate } from "./delete-copy.ts";
 
 const [service, store] = [object("Service/a"), object("Store/a")];
 const kept = (base: KubernetesObject, finalizers: string[] = []) =>
@@ -36,6 +36,6 @@ test.for<[string, KubernetesObject, "is deleted" | "stays for its data" | "is no
   const options = { grants: new Map([["host=a", { grantees }]]), childClient };
   const { parent, kind } = fakePass({ options, records: relation === "applied" ? [recordOf(live)] : [] });
   Object.assign(kind, { recordEvent: async (_: unknown, _type: string, reason: string) => writes.push(reason) });
-  expect(await deleteCopy(live, "host=a", parent.object, kind)).toBe(expected === "stays for its data");
+  expect(await deleteRestoredDuplicate(live, "host=a", parent.object, kind)).toBe(expected === "stays for its data");
   expect(writes).toEqual(expected === "is deleted" ? ["delete", "ValueTaken"] : []);
 });

@@ -6,8 +6,8 @@ import { isCustom } from "@slipway/objects/facts";
 import { restoredRecordOf } from "../../record/instance-record.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { findAnyData } from "../consequences/find-data.ts";
-import { wasApplied } from "./request-values.ts";
-import { isOutsider } from "./who-may-use.ts";
+import { wasChildApplied } from "./request-values.ts";
+import { belongsToNoGrantee } from "./who-may-use.ts";
 
 /**
  * Deletes a restored child that has another's value, unless it may hold data. A keep mark alone does not save it.
@@ -15,7 +15,7 @@ import { isOutsider } from "./who-may-use.ts";
  * @param instance absent while only the children are restored
  * @returns whether such a child stays
  */
-export async function deleteCopy(
+export async function deleteRestoredDuplicate(
   live: KubernetesObject,
   value: string,
   instance: KubernetesObject | undefined,
@@ -26,8 +26,8 @@ export async function deleteCopy(
   const owner = controllerOf(live);
   // Operators copy labels and annotations to objects of their own.
   if (deletionTimestamp || (owner && owner.kind !== kind.served.kind.kind)) return false;
-  const isCopy = (grant = grants?.get(value)): boolean => grant !== undefined && isOutsider(live, grant);
-  if (!isCopy() || (instance && wasApplied(live, instance))) return false;
+  const isCopy = (grant = grants?.get(value)): boolean => grant !== undefined && belongsToNoGrantee(live, grant);
+  if (!isCopy() || (instance && wasChildApplied(live, instance))) return false;
   const saved =
     instance && restoredRecordOf(instance)?.children.find((it) => it.kind === live.kind && it.name === name);
   if (saved?.holdsData || mayHideData(live) || (await findAnyData(live, kind))) return true;

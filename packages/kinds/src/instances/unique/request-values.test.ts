@@ -1,8 +1,8 @@
 import { refOf } from "@slipway/objects/cluster";
 import { expect, test } from "vitest";
 import { fakePass, nowMs, object, recordOf, type Scene, withMetadata } from "../../../../../tests/support/fake-pass.ts";
-import { awaitedAnnotation, formatAwaitedGrants } from "../../record/grant.ts";
-import { judgeWish } from "./request-values.ts";
+import { awaitedGrantsAnnotation, formatAwaitedGrants } from "../../record/grant.ts";
+import { judgeUniqueValueWish } from "./request-values.ts";
 
 const shop = { definition: "shops.acme.example", namespace: "n", name: "shop" };
 const inner = { ...shop, definition: "inners.acme.example", name: "x" };
@@ -11,7 +11,7 @@ const wish = { instance: shop, value: "host=a", child: refOf(object("Service/a")
 /** The instance, after the one with that uid has found the value taken. */
 function awaitedBy(uid: string): Scene {
   const instance = object("Shop/shop");
-  const annotations = { [awaitedAnnotation]: formatAwaitedGrants(withMetadata(instance, { uid }), [wish.value]) };
+  const annotations = { [awaitedGrantsAnnotation]: formatAwaitedGrants(withMetadata(instance, { uid }), [wish.value]) };
   return { instance: withMetadata(instance, { annotations }) };
 }
 
@@ -36,5 +36,5 @@ test.for<[string, object | number, Scene, string]>([
       ? { get: () => undefined, missedSinceMs: () => nowMs - holderOrSeconds * 1000 }
       : { get: () => ({ grantees: [{ ...holderOrSeconds, children: [] }] }) };
   const { parent, kind } = fakePass({ ...scene, options: { grants } });
-  expect(await judgeWish(wish, parent.object, kind)).toMatchObject({ availability });
+  expect(await judgeUniqueValueWish(wish, parent.object, kind)).toMatchObject({ availability });
 });

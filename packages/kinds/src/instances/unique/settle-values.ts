@@ -8,37 +8,37 @@ import {
   type ObjectRef,
 } from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
-import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf, withdrawnRevisionsOf } from "../../definition/definition-status.ts";
 import { instanceLabel } from "../../definition/names.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
 import {
-  awaitedAnnotation,
+  awaitedGrantsAnnotation,
   formatAwaitedGrants,
+  grantAwaitedSince,
   instanceNameOf,
   isSameInstance,
-  whenAwaited,
 } from "../../record/grant.ts";
 import { restoredRecordOf } from "../../record/instance-record.ts";
-import { describeValue, showsValue, uniqueValuesOf } from "../../record/unique-values.ts";
-import { lastCompleted } from "../../release/stored/revisions.ts";
+import { describeUniqueValue, showsUniqueValue, uniqueValuesOf } from "../../record/unique-values.ts";
+import { lastCompletedRevision } from "../../release/stored/revisions.ts";
 import { resourceNameOf, resourceOf } from "../cache/resources.ts";
 import type { RunningKind } from "../cache/running-kind.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
-import { sentencesOf } from "../status/wording.ts";
+import { sentencesOfFindings } from "../status/wording.ts";
 import { unwatchedFinding } from "../timing.ts";
-import { deleteCopy } from "./delete-copy.ts";
-import type { UniqueRequest } from "./request-values.ts";
+import { deleteRestoredDuplicate } from "./delete-copy.ts";
+import type { UniqueValueRequest } from "./request-values.ts";
 import { mayStillHaveValue } from "./who-may-use.ts";
 
 interface Applied {
   readonly context: PassContext;
-  readonly plan: { readonly requests: readonly UniqueRequest[] };
+  readonly plan: { readonly requests: readonly UniqueValueRequest[] };
   /** The records of the children that are in their wanted state. */
   readonly entries: ReadonlyMap<ObjectKey, unknown>;
 }
 
-export async function settleValues(applied: Applied): Promise<Findings> {
+export async function settleUniqueValues(applied: Applied): Promise<Findings> {
   const { plan, context } = applied;
   const { parent, cause, writer, kind } = context;
   const findings: Finding[] = [];
@@ -50,26 +50,27 @@ export async function settleValues(applied: Applied): Promise<Findings> {
   const values = awaited.map(({ value }) => value);
   const note = formatAwaitedGrants(parent.object, values);
   const isKnown = (cause.isWholeRender || note !== undefined) && !awaited.some(({ yieldsMs }) => yieldsMs);
-  if (isKnown && note !== writer.instance.metadata.annotations?.[awaitedAnnotation])
-    await writer.annotate({ [awaitedAnnotation]: note });
+  if (isKnown && note !== writer.instance.metadata.annotations?.[awaitedGrantsAnnotation])
+    await writer.annotate({ [awaitedGrantsAnnotation]: note });
   return findings;
 }
 
-async function awaitValue(request: UniqueRequest, { parent, secrets, kind }: PassContext): Promise<Findings> {
+async function awaitValue(request: UniqueValueRequest, { parent, secrets, kind }: PassContext): Promise<Findings> {
   const [{ value, child, live, yieldsMs }, { object: instance }] = [request, parent];
   if (yieldsMs !== undefined) return [{ ...unwatchedFinding, recheckMs: yieldsMs }];
-  const message = secrets.mask(describeValue(value));
+  const message = secrets.mask(describeUniqueValue(value));
   if (request.availability === "duplicate") {
     const findings: Finding[] = [{ reason: "DuplicateValue", child, message }];
-    if (whenAwaited(instance, value) !== "here")
-      await kind.recordEvent(instance, "Warning", "DuplicateValue", sentencesOf(findings).join());
+    if (grantAwaitedSince(instance, value) !== "here")
+      await kind.recordEvent(instance, "Warning", "DuplicateValue", sentencesOfFindings(findings).join());
     return findings;
   }
   kind.options.grants?.wakeOnChange(value, request.instance);
   if (live === undefined || request.isHandover) return [];
   // A child that was backed up before its value was marked lacks the annotation `slipway/unique`.
-  const hasValue = uniqueValuesOf(live).includes(value) || (restoredRecordOf(instance) && showsValue(live, value));
-  const stays = hasValue && (await deleteCopy(live, value, instance, kind));
+  const hasValue =
+    uniqueValuesOf(live).includes(value) || (restoredRecordOf(instance) && showsUniqueValue(live, value));
+  const stays = hasValue && (await deleteRestoredDuplicate(live, value, instance, kind));
   return stays ? [{ reason: "CopyStays", child, message }] : [];
 }
 
@@ -98,9 +99,10 @@ async function giveUpValue(value: string, { plan, entries, context }: Applied): 
 /** Whether the instance is to get a revision whose marks this pass does not know. */
 function mayBeMarkedLater({ upcomingValues, kind }: PassContext): boolean {
   const { definition } = kind.state;
-  const { revision: latest = "", rollout } = statusOf(definition);
+  const { revision: latest = "", rollout } = definitionStatusOf(definition);
   const isRejected = rollout?.revision === latest && rollout.stopped?.reason === "RevisionRejected";
-  const goal = isRejected || withdrawnOf(definition).includes(latest) ? lastCompleted(definition) : latest;
+  const goal =
+    isRejected || withdrawnRevisionsOf(definition).includes(latest) ? lastCompletedRevision(definition) : latest;
   return definition.spec.hasUniqueValues === true && goal !== undefined && !upcomingValues?.revisions.includes(goal);
 }
 

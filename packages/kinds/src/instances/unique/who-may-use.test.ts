@@ -2,7 +2,7 @@ import type { KubernetesObject } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { formatGrant, type Grantee, instanceLabelOf, parseGrant } from "../../record/grant.ts";
 import { hasUnmarkedValue, withUniqueValues } from "../../record/unique-values.ts";
-import { availabilityOf, granteesWith, isOutsider, mayStillHaveValue } from "./who-may-use.ts";
+import { belongsToNoGrantee, granteesWith, mayStillHaveValue, valueAvailabilityOf } from "./who-may-use.ts";
 
 const value = "host=a.example";
 const instanceIn = (namespace: string) => ({ definition: "apps.acme.example", namespace, name: "shop" });
@@ -46,7 +46,7 @@ test.for([
   ["a duplicate whose grantee has left", {}, [second], "granted"],
   ["anybody, if the grant cannot be read", { predatesMark: true }, [], "taken"],
 ] as const)("the availability of %s", ([, more, grantees, availability]) => {
-  expect(availabilityOf({ ...wish, ...more }, { value, grantees })).toBe(availability);
+  expect(valueAvailabilityOf({ ...wish, ...more }, { value, grantees })).toBe(availability);
 });
 
 test("a grant is written only for a new grantee or child", () => {
@@ -81,6 +81,6 @@ test.for([
 test("a grant of a newer format makes no child an outsider", () => {
   const [stored, copy] = [formatGrant(value, [first]), route({ namespace: "west" })];
   const newer = JSON.parse(JSON.stringify(stored).replace(":1,", ":2,"));
-  expect([route(), copy].map((each) => isOutsider(each, parseGrant(stored)))).toEqual([false, true]);
-  expect(isOutsider(copy, parseGrant(newer))).toBe(false);
+  expect([route(), copy].map((each) => belongsToNoGrantee(each, parseGrant(stored)))).toEqual([false, true]);
+  expect(belongsToNoGrantee(copy, parseGrant(newer))).toBe(false);
 });

@@ -3,13 +3,19 @@ import { formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway
 import { refOf } from "@slipway/objects/cluster";
 import { managedFieldsOf, treeAt } from "@slipway/objects/facts";
 import { instanceLabel } from "../../definition/names.ts";
-import { type Grant, type Grantee, type InstanceName, instanceLabelOf, isSameInstance } from "../../record/grant.ts";
-import { showsValue, uniqueAnnotation, uniqueValuesOf } from "../../record/unique-values.ts";
+import {
+  type Grantee,
+  type InstanceName,
+  instanceLabelOf,
+  isSameInstance,
+  type UniqueValueGrant,
+} from "../../record/grant.ts";
+import { showsUniqueValue, uniqueValuesAnnotation, uniqueValuesOf } from "../../record/unique-values.ts";
 
-type Granted = Pick<Grant, "value" | "grantees">;
+type Granted = Pick<UniqueValueGrant, "value" | "grantees">;
 
 /** An instance's wish to write a child with a value. */
-export interface ValueWish {
+export interface UniqueValueWish {
   readonly instance: InstanceName;
   readonly value: string;
   readonly child: ObjectRef;
@@ -22,16 +28,16 @@ export interface ValueWish {
   readonly relatives?: readonly InstanceName[] | undefined;
 }
 
-export type Availability = "free" | "granted" | "duplicate" | "taken";
+export type UniqueValueAvailability = "free" | "granted" | "duplicate" | "taken";
 
 function lists({ children }: Grantee, child: ObjectRef): boolean {
   return children.some((each) => formatObjectKey(each) === formatObjectKey(child));
 }
 
-export function availabilityOf(wish: ValueWish, grant: Granted | undefined): Availability {
+export function valueAvailabilityOf(wish: UniqueValueWish, grant: Granted | undefined): UniqueValueAvailability {
   if (grant === undefined) return "free";
   const { instance, value, child, live, relatives = [] } = wish;
-  const hasValue = live !== undefined && (uniqueValuesOf(live).includes(value) || showsValue(live, value));
+  const hasValue = live !== undefined && (uniqueValuesOf(live).includes(value) || showsUniqueValue(live, value));
   const source =
     grant.grantees.find((each) => isSameInstance(each, instance)) ??
     // An adopted child brings its value along.
@@ -41,10 +47,10 @@ export function availabilityOf(wish: ValueWish, grant: Granted | undefined): Ava
 }
 
 /** The grantees once the wish is granted, or `undefined` if they stay as they are. */
-export function granteesWith(wish: ValueWish, grant: Granted | undefined): readonly Grantee[] | undefined {
+export function granteesWith(wish: UniqueValueWish, grant: Granted | undefined): readonly Grantee[] | undefined {
   const [{ instance, child, isReserved }, availability, grantees] = [
     wish,
-    availabilityOf(wish, grant),
+    valueAvailabilityOf(wish, grant),
     grant?.grantees ?? [],
   ];
   if (availability === "taken") return undefined;
@@ -76,13 +82,13 @@ export function mayStillHaveValue(
     return isNoted && !grant.grantees.some((each) => instanceLabelOf(each) === label && lists(each, refOf(live)));
   const isOwnNote = managedFieldsOf(live).some(
     ({ manager, fieldsV1 }) =>
-      manager?.endsWith(id) && treeAt(fieldsV1, ["f:metadata", "f:annotations", `f:${uniqueAnnotation}`]),
+      manager?.endsWith(id) && treeAt(fieldsV1, ["f:metadata", "f:annotations", `f:${uniqueValuesAnnotation}`]),
   );
   return isOwnNote && !grantee.isReserved ? isNoted : !isApplied;
 }
 
 /** Whether an object belongs to none of the grantees. A copy in another namespace has the original's label. */
-export function isOutsider(live: KubernetesObject, { grantees }: Granted): boolean {
+export function belongsToNoGrantee(live: KubernetesObject, { grantees }: Granted): boolean {
   const { namespace, labels } = live.metadata;
   const isOwner = (grantee: Grantee): boolean =>
     lists(grantee, refOf(live)) ||

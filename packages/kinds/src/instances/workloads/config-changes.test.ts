@@ -3,8 +3,8 @@ import { noteStalePods, withConfigChecksums } from "@slipway/deploy/engine";
 import { formatObjectKey, type JsonObject, type KubernetesObject, textAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { expect, test } from "vitest";
-import { sentencesOf } from "../status/wording.ts";
-import { checksumOf } from "./config-sources.ts";
+import { sentencesOfFindings } from "../status/wording.ts";
+import { configChecksumOf } from "./config-sources.ts";
 import { followConfig } from "./follow-config.ts";
 import { findStalePods } from "./stale-pods.ts";
 
@@ -60,7 +60,7 @@ async function play(workload: Target, history: string, by = ["tenant"]) {
     const stale = await findStalePods(workload, live, options);
     record = { followedConfig: followed.get(workload.key), startedConfig: stale?.started };
     if (targets[0] !== workload) restarts.push(index);
-    notes.push(sentencesOf(stale?.finding ? [stale.finding] : []).join());
+    notes.push(sentencesOfFindings(stale?.finding ? [stale.finding] : []).join());
   }
   return { restarts, note: notes.at(-1) };
 }
@@ -100,7 +100,7 @@ test("a rendered pull secret that others have rotated restarts nothing when the 
 
 test("a guess of a Secret's value cannot be tested without its uid", () => {
   const sums = (kind: string) =>
-    new Set(["1a", "1a", "2a"].map((each) => checksumOf({ ...secretOf(each), kind }, () => true)));
+    new Set(["1a", "1a", "2a"].map((each) => configChecksumOf({ ...secretOf(each), kind }, () => true)));
   expect([sums("Secret").size, sums("ConfigMap").size]).toEqual([2, 1]);
 });
 

@@ -15,7 +15,7 @@ import {
   textAt,
 } from "@slipway/objects";
 import { configUsesOf, groupBy } from "@slipway/objects/facts";
-import { servedAmong } from "../cache/resources.ts";
+import { servedResourcesAmong } from "../cache/resources.ts";
 import { ifForbidden } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
 
@@ -33,7 +33,7 @@ export interface ConfigSource {
 }
 
 /** Checksums of ConfigMaps and Secrets, by the `name` of each source. */
-export type Checksums = Readonly<Record<string, string>>;
+export type ConfigChecksums = Readonly<Record<string, string>>;
 
 export function configSourcesOf(workload: KubernetesObject): readonly ConfigSource[] {
   return Array.from(
@@ -56,7 +56,7 @@ function entriesOf(reference: JsonObject): readonly string[] {
 }
 
 /** A checksum of some entries of a ConfigMap or Secret. A Secret's uid salts it, so that a reader of the status cannot test guesses. */
-export function checksumOf(object: KubernetesObject | undefined, counts: (entry: string) => boolean): string {
+export function configChecksumOf(object: KubernetesObject | undefined, counts: (entry: string) => boolean): string {
   const all = { ...objectAt(object, "data"), ...objectAt(object, "binaryData") };
   const entries = Object.entries(all).filter(([entry]) => counts(entry));
   const salt = object?.kind === "Secret" && entries.length > 0 ? (object.metadata.uid ?? "") : "";
@@ -82,11 +82,11 @@ export function equivalentChecksums(
   secretUids.delete(key);
   secretUids.set(key, [...earlier, present].slice(-remembered.uidsOfEach));
   if (secretUids.size > remembered.secrets) secretUids.delete(secretUids.keys().next().value ?? "");
-  return earlier.map((uid) => checksumOf({ ...object, metadata: { uid } }, counts));
+  return earlier.map((uid) => configChecksumOf({ ...object, metadata: { uid } }, counts));
 }
 
 /** The names of the sources that have a checksum both before and now, and not the same one. */
-export function changedSources(before: Checksums, now: Checksums): readonly string[] {
+export function changedConfigSources(before: ConfigChecksums, now: ConfigChecksums): readonly string[] {
   return Object.keys(now).filter((name) => (before[name] ?? now[name]) !== now[name]);
 }
 
@@ -95,7 +95,7 @@ export function changedSources(before: Checksums, now: Checksums): readonly stri
  * is only in `creates` needs another watch over the whole cluster, so it is read only for a workload that asks for restarts.
  * These reads stay out of the render's record: `render` never sees them, so their change cannot be why a child was dropped.
  */
-export async function readConfig(
+export async function readConfigSources(
   ref: ObjectRef,
   restarts: boolean,
   { onRead, kind }: PassContext,
@@ -106,7 +106,7 @@ export async function readConfig(
     reads.includes(resource) ||
     fixedReads.some((each) => each.resource === resource && each.namespace === ref.namespace);
   if (!(isRead || (restarts && creates.includes(resource))) || dns1123Subdomain(ref.name).length > 0) return undefined;
-  if (onRead !== undefined && !isRead) kind.lookups.watch(servedAmong([resource], kind.state.kinds));
+  if (onRead !== undefined && !isRead) kind.lookups.watch(servedResourcesAmong([resource], kind.state.kinds));
   onRead?.(ref, undefined);
   const reading = kind.readChild(ref).then((found) => found ?? ("absent" as const));
   return reading.catch(ifForbidden(() => undefined)); // a preview has only the user's rights

@@ -5,9 +5,9 @@
 
 import { conditionOf, type KubernetesObject, numberAt, objectsAt, textAt } from "@slipway/objects";
 import { holdsUpRollout, isReady, positionOf, templateOf, updatesInOrder } from "@slipway/objects/facts";
-import { isInitializing, isStuckPod, startingMs } from "./pods.ts";
+import { isPodInitializing, isStuckPod, podStartGraceMs } from "./pods.ts";
 
-export function mayNeedHealing(set: KubernetesObject): boolean {
+export function mayNeedPodReplaced(set: KubernetesObject): boolean {
   const count = (name: string): number => numberAt(set, "status", name) ?? 0;
   return (
     set.apiVersion === "apps/v1" &&
@@ -24,7 +24,8 @@ export function findFailedPod(
   own: readonly KubernetesObject[],
   nowMs: number,
 ): KubernetesObject | undefined {
-  if (!mayNeedHealing(set) || own.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return undefined;
+  if (!mayNeedPodReplaced(set) || own.some(({ metadata }) => metadata.deletionTimestamp !== undefined))
+    return undefined;
   const [current, update] = ["currentRevision", "updateRevision"].map((name) => textAt(set, "status", name));
   const pods = own.toSorted((a, b) => positionOf(a, set) - positionOf(b, set));
   return pods.find((pod, index) => {
@@ -39,7 +40,7 @@ export function findFailedPod(
     return (
       lower.every((each) => templateOf(each) === update) &&
       rest.every((each) => templateOf(each) === current && !isReady(each)) &&
-      (isStuckPod(pod) || (unreadyMsOf(pod, nowMs) >= startingMs && !isInitializing(pod))) &&
+      (isStuckPod(pod) || (unreadyMsOf(pod, nowMs) >= podStartGraceMs && !isPodInitializing(pod))) &&
       isOlderThanSpec(pod, set)
     );
   });

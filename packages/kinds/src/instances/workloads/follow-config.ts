@@ -17,15 +17,15 @@ import {
 } from "@slipway/objects";
 import { appliedBy, isPullSecretOf, rollsOut, treeAt } from "@slipway/objects/facts";
 import type { LiveObjects } from "../../record/children.ts";
-import { isAskedFor } from "../cause/pass-cause.ts";
+import { isByEditOrRevision } from "../cause/pass-cause.ts";
 import type { PassContext } from "../context.ts";
 import {
-  type Checksums,
-  changedSources,
-  checksumOf,
+  type ConfigChecksums,
+  changedConfigSources,
+  configChecksumOf,
   configSourcesOf,
   equivalentChecksums,
-  readConfig,
+  readConfigSources,
 } from "./config-sources.ts";
 
 /** The annotation in a pod template that restarts the pods once followed content has changed. */
@@ -36,19 +36,19 @@ export async function followConfig(
   given: readonly Target[],
   live: LiveObjects,
   context: PassContext,
-): Promise<{ readonly targets: readonly Target[]; readonly followed: ReadonlyMap<ObjectKey, Checksums> }> {
-  const [targets, followed] = [[...given], new Map<ObjectKey, Checksums>()];
+): Promise<{ readonly targets: readonly Target[]; readonly followed: ReadonlyMap<ObjectKey, ConfigChecksums> }> {
+  const [targets, followed] = [[...given], new Map<ObjectKey, ConfigChecksums>()];
   for (const [index, target] of given.entries()) {
     if (!rollsOut(target.ref) || !hasMark(target, RESTART_ON_CONFIG_CHANGE)) continue;
     const before = { ...textMapAt(context.recorded.get(target.key), "followedConfig") };
     const now: Record<string, string> = {};
     for (const source of configSourcesOf(target.body)) {
       const rendered = given.find(({ key }) => key === source.key)?.body;
-      const found = live.get(source.key) ?? (rendered ? "absent" : await readConfig(source.ref, true, context));
+      const found = live.get(source.key) ?? (rendered ? "absent" : await readConfigSources(source.ref, true, context));
       const object = found === "absent" ? undefined : found;
       const counts = (entry: string): boolean =>
         source.reads(entry) && !isRendered(entry, rendered, object, context.parent.fieldManager);
-      const present = checksumOf(object, counts);
+      const present = configChecksumOf(object, counts);
       // A source or a required entry that has gone restarts nothing, because new pods might not start without it.
       const startsWithout = found === "absent" && (rendered !== undefined || source.isOptional);
       const hasRequired =
@@ -67,15 +67,15 @@ export async function followConfig(
       if (object !== undefined) {
         const wanted = { ...object, data: objectAt(rendered, "data") };
         // A live value that merely differs, as one does that others rotate, must not restart pods when the controller is upgraded.
-        if (live.has(target.key) && isAskedFor(context.cause))
-          before[name] ??= checksumOf(object, (entry) => source.reads(entry) && !counts(entry));
-        now[name] = checksumOf(wanted, source.reads);
+        if (live.has(target.key) && isByEditOrRevision(context.cause))
+          before[name] ??= configChecksumOf(object, (entry) => source.reads(entry) && !counts(entry));
+        now[name] = configChecksumOf(wanted, source.reads);
         forgetIfSame(name, wanted, source.reads);
       } else if (before[name] !== undefined) now[name] = before[name];
     }
     if (Object.keys(now).length > 0) followed.set(target.key, now);
     const value =
-      changedSources(before, now).length > 0
+      changedConfigSources(before, now).length > 0
         ? checksum(formatJson(sortMembers([before, now])))
         : textAt(live.get(target.key), "spec", "template", "metadata", "annotations", liveChecksum);
     if (value !== "") targets[index] = withPodAnnotation(target, liveChecksum, value);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findOldTemplate } from "./old-template.ts";
+import { findOldTemplatePods } from "./old-template.ts";
 
 test.each([
   ["StatefulSet", { rollingUpdate: { partition: 2 } }, { replicas: 3 }, "2"],
@@ -11,6 +11,6 @@ test.each([
     { name: "a", generation: 2 },
     { ...counts, observedGeneration: 2 },
   ];
-  const found = findOldTemplate({ apiVersion: "apps/v1", kind, metadata, spec: { updateStrategy }, status });
+  const found = findOldTemplatePods({ apiVersion: "apps/v1", kind, metadata, spec: { updateStrategy }, status });
   expect(found).toEqual(old && expect.objectContaining({ old }));
 });

@@ -5,7 +5,7 @@ import { keptPodsOf } from "@slipway/objects/facts";
 import type { Finding } from "../../record/findings.ts";
 
 /** Finds the pods that keep an old template. It goes by the workload's status, so it costs no request. */
-export function findOldTemplate(workload: KubernetesObject): Finding | undefined {
+export function findOldTemplatePods(workload: KubernetesObject): Finding | undefined {
   const kept = keptPodsOf(workload);
   const count = (name: string): number => numberAt(workload, "status", name) ?? 0;
   if (kept === undefined || count("observedGeneration") !== workload.metadata.generation) return undefined;

@@ -40,10 +40,10 @@ export function isStuckPod(pod: KubernetesObject): boolean {
 }
 
 /** How long a pod that shows no error may make no progress before it counts as failed. */
-export const startingMs = 30_000;
+export const podStartGraceMs = 30_000;
 
 /** Whether an init container is in its first run, which may be a long restore. Sidecars do not count. */
-export function isInitializing(pod: KubernetesObject): boolean {
+export function isPodInitializing(pod: KubernetesObject): boolean {
   const sidecars = objectsAt(pod, "spec", "initContainers").filter(({ restartPolicy }) => restartPolicy === "Always");
   return objectsAt(pod, "status", "initContainerStatuses").some(
     (each) =>

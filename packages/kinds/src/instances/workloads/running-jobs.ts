@@ -6,11 +6,11 @@ import { refOf } from "@slipway/objects/cluster";
 import { isJob, remedy, runsToEnd } from "@slipway/objects/facts";
 import { kubectlArgumentsFor } from "../../record/kubectl-arguments.ts";
 import type { PassContext } from "../context.ts";
-import type { Wait } from "../timing.ts";
-import { activePodsOf, isStuckPod, startingMs } from "./pods.ts";
+import type { ChildWait } from "../timing.ts";
+import { activePodsOf, isStuckPod, podStartGraceMs } from "./pods.ts";
 
 /** The wait for a Job or Pod that is still at work and within its deadline, or else `undefined`. */
-export async function waitForPredecessor(live: KubernetesObject, context: PassContext): Promise<Wait | undefined> {
+export async function waitForPredecessor(live: KubernetesObject, context: PassContext): Promise<ChildWait | undefined> {
   const { kind, host } = context;
   if (kind.deadlineMs === 0 || !runsToEnd(refOf(live))) return undefined;
   const recheckMs = Date.parse(textAt(live, "status", "startTime")) + kind.deadlineMs - host.now().getTime();
@@ -46,7 +46,7 @@ async function isAtWork(job: KubernetesObject, context: PassContext): Promise<bo
 function hasNotStarted(pod: KubernetesObject, nowMs: number): boolean {
   const containers = ["initContainerStatuses", "containerStatuses"].flatMap((list) => objectsAt(pod, "status", list));
   return (
-    nowMs - Date.parse(pod.metadata.creationTimestamp ?? "") >= startingMs &&
+    nowMs - Date.parse(pod.metadata.creationTimestamp ?? "") >= podStartGraceMs &&
     containers.every((each) => textAt(each, "state", "waiting", "reason") !== "")
   );
 }

@@ -16,12 +16,12 @@ import type { LiveObjects } from "../../record/children.ts";
 import type { Finding } from "../../record/findings.ts";
 import type { PassContext } from "../context.ts";
 import {
-  type Checksums,
-  changedSources,
-  checksumOf,
+  type ConfigChecksums,
+  changedConfigSources,
+  configChecksumOf,
   configSourcesOf,
   equivalentChecksums,
-  readConfig,
+  readConfigSources,
 } from "./config-sources.ts";
 import { activePodsOf } from "./pods.ts";
 
@@ -29,7 +29,7 @@ import { activePodsOf } from "./pods.ts";
 interface StartedConfig extends JsonObject {
   /** A checksum of the live pod template. Another template has other pods. */
   readonly template: string;
-  readonly sources: Checksums;
+  readonly sources: ConfigChecksums;
   /** While the values differ: a checksum of the present ones, and when they were first seen. */
   readonly changed?: { readonly to: string; readonly at: string };
 }
@@ -53,9 +53,9 @@ export async function findStalePods(
   const sources = { ...textMapAt(before, "sources") };
   const now: Record<string, string> = {};
   for (const { key, ref, name, reads } of configSourcesOf(target.body)) {
-    const found = live.get(key) ?? (await readConfig(ref, isMarked, context));
+    const found = live.get(key) ?? (await readConfigSources(ref, isMarked, context));
     if (typeof found !== "object") continue;
-    now[name] = checksumOf(found, reads);
+    now[name] = configChecksumOf(found, reads);
     if (equivalentChecksums(key, found, reads, context.kind.secretUids).includes(sources[name] ?? ""))
       delete sources[name];
     // A repaired child has the same values, even if its earlier uid is no longer known.
@@ -65,7 +65,7 @@ export async function findStalePods(
   const template = isManual ? "OnDelete" : checksum(formatJson(sortMembers(objectAt(workload, "spec", "template"))));
   if (template !== textAt(before, "template")) return { started: { template, sources: now } };
   const current = { started: { template, sources: { ...sources, ...now } } };
-  const stale = changedSources(sources, now);
+  const stale = changedConfigSources(sources, now);
   if (stale.length === 0) return current;
 
   const to = checksum(formatJson(now));

@@ -8,17 +8,17 @@ import { byCodeUnit } from "@slipway/objects";
 import type { OutputChunk, Plugin, RolldownLog } from "rolldown";
 import { compressCode } from "../../definition/packed-code.ts";
 import type { BuildInputs } from "./build-inputs.ts";
-import { contextFields } from "./context-fields.ts";
+import { contextFieldsPlugin } from "./context-fields.ts";
 import { KindError } from "./kind-error.ts";
-import { ownCode, ownFile } from "./own-code.ts";
-import { describeUnknownExtension, textFiles, textModuleTypes } from "./text-files.ts";
-import { withoutRollout } from "./without-rollout.ts";
+import { ownCodeFolder, ownFile } from "./own-code.ts";
+import { describeUnknownExtension, textFilesPlugin, textModuleTypes } from "./text-files.ts";
+import { withoutRolloutSettings } from "./without-rollout.ts";
 
 /** The largest bundle with its source map. In base64 it stays under 1 MiB, and so within what etcd stores for one object. */
 const MAX_GZIPPED_KIB = 700;
 
 const here = fileURLToPath(import.meta.url);
-export const resolveOptions: { conditionNames?: string[] } =
+export const bundlerResolveOptions: { conditionNames?: string[] } =
   extname(here) === ".ts" ? { conditionNames: ["slipway-source", "browser", "default"] } : {};
 
 export interface Bundle {
@@ -45,18 +45,18 @@ export async function bundleModule(module: string, inputs: BuildInputs, keepsRol
     isAuthorsFile(id, folder) || /["']@?slipway\/kinds["']/.test(code);
   const kindPackages = new Set<string | undefined>();
   let [writesHooks, addsDependencies] = [false, false];
-  const context = contextFields(mayDefineKind);
+  const context = contextFieldsPlugin(mayDefineKind);
   const chunk = await build({
     input: ENTRY,
     cwd: folder,
     platform: "browser",
-    resolve: resolveOptions,
+    resolve: bundlerResolveOptions,
     moduleTypes: textModuleTypes,
     transform: { target: "es2023", define: { "import.meta": '{"url":""}', "process.env.NODE_ENV": '"production"' } },
     plugins: [
       inputs.plugin(folder),
       refuseTesting(problems),
-      sandboxModules(module),
+      sandboxModulesPlugin(module),
       {
         name: "kind-packages",
         transform(code, id) {
@@ -68,9 +68,9 @@ export async function bundleModule(module: string, inputs: BuildInputs, keepsRol
         },
       },
       context.plugin,
-      !keepsRollout && withoutRollout(mayDefineKind),
+      !keepsRollout && withoutRolloutSettings(mayDefineKind),
       { name: "files", load: (id) => void (isAuthorsFile(id, folder) && files.add(id)) },
-      textFiles(problems),
+      textFilesPlugin(problems),
     ],
     onLog: (_, log) =>
       void (log.code === "UNRESOLVED_IMPORT" && isAuthorsFile(log.id ?? "", folder) && problems.push(log)),
@@ -93,7 +93,7 @@ export async function bundleModule(module: string, inputs: BuildInputs, keepsRol
     for (const { id, exporter = "" } of problems) {
       if (id !== undefined && extname(exporter) in textModuleTypes) files.add(resolve(dirname(id), exporter));
     }
-    const lines = new Set(problems.map((problem) => describeProblem(problem, module)));
+    const lines = new Set(problems.map((problem) => describeBundlerProblem(problem, module)));
     throw new KindError([...lines].join("\n"), [...files]);
   }
   const [bundle, fullMap] = [pack(chunk.code), pack(authorsMap(chunk, folder, kindPackages))];
@@ -153,7 +153,7 @@ function refuseTesting(problems: RolldownLog[]): Plugin {
 }
 
 /** Supplies the entry, and the modules that are different in the sandbox. */
-export function sandboxModules(module: string): Plugin {
+export function sandboxModulesPlugin(module: string): Plugin {
   const globals = ownFile("guest/globals");
   return {
     name: "sandbox",
@@ -168,7 +168,7 @@ export function sandboxModules(module: string): Plugin {
         if (/^@?slipway\/kinds$/.test(specifier)) return ownFile("index");
         if (
           /^(?:@?slipway\/core|(?:@slipway\/)?cdk8s)$/.test(specifier) &&
-          !importer.startsWith(join(ownCode, "guest"))
+          !importer.startsWith(join(ownCodeFolder, "guest"))
         ) {
           return ownFile("guest/core");
         }
@@ -191,8 +191,8 @@ export function sandboxModules(module: string): Plugin {
 
 export function isAuthorsFile(file: string, folder: string): boolean {
   if (file.includes("\0") || file === "") return false;
-  const [, part = ""] = relative(resolve(ownCode, "../.."), file).split(sep);
-  const isSlipways = file.startsWith(resolve(ownCode, "../..") + sep) && /^(?:src|dist)$/.test(part);
+  const [, part = ""] = relative(resolve(ownCodeFolder, "../.."), file).split(sep);
+  const isSlipways = file.startsWith(resolve(ownCodeFolder, "../..") + sep) && /^(?:src|dist)$/.test(part);
   return !isSlipways && [undefined, packageOf(folder)].includes(packageOf(file));
 }
 
@@ -201,7 +201,7 @@ function packageOf(path: string): string | undefined {
   return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path.replaceAll(sep, "/"))?.[1];
 }
 
-export function describeProblem({ code, message, loc, id, exporter }: RolldownLog, module: string): string {
+export function describeBundlerProblem({ code, message, loc, id, exporter }: RolldownLog, module: string): string {
   const unread = code === "MISSING_EXPORT" ? exporter : code === "PARSE_ERROR" ? (loc?.file ?? id) : undefined;
   const advice = unread && describeUnknownExtension(unread);
   if (advice) return `${relative(dirname(module), resolve(dirname(module), unread))}: ${advice}`;

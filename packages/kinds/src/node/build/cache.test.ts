@@ -12,13 +12,13 @@ import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { readCached, writeCached } from "./cache.ts";
+import { readBuildCache, writeBuildCache } from "./cache.ts";
 
 let [folder, entry] = ["", ""];
 beforeEach(() => {
   const home = mkdtempSync(join(tmpdir(), "slipway-cache-"));
   vi.stubEnv("SLIPWAY_CACHE_HOME", home);
-  writeCached(["a"], "first");
+  writeBuildCache(["a"], "first");
   folder = join(home, "slipway/builds");
   entry = join(folder, ...readdirSync(folder));
   return () => {
@@ -36,11 +36,11 @@ test.each([
   ["altered", () => replace("first", "worst")],
   ["of a newer format", () => replace("/v1", "/v2")],
 ])("an entry that is %s is a miss, and is written again", (_, damage) => {
-  expect(readCached(["a"])).toBe("first");
+  expect(readBuildCache(["a"])).toBe("first");
   damage();
-  expect(readCached(["a"])).toBeUndefined();
-  writeCached(["a"], "second");
-  expect(readCached(["a"])).toBe("second");
+  expect(readBuildCache(["a"])).toBeUndefined();
+  writeBuildCache(["a"], "second");
+  expect(readBuildCache(["a"])).toBe("second");
 });
 
 test.each([
@@ -48,17 +48,17 @@ test.each([
   ["others can write to", () => chmodSync(folder, 0o777)],
 ])("a folder that %s is not used", (_, spoil) => {
   spoil();
-  writeCached(["b"], "second");
-  expect([readCached(["a"]), readCached(["b"])]).toEqual([undefined, undefined]);
+  writeBuildCache(["b"], "second");
+  expect([readBuildCache(["a"]), readBuildCache(["b"])]).toEqual([undefined, undefined]);
   expect(readdirSync(folder)).toHaveLength(1);
 });
 
 test("XDG_CACHE_HOME counts unless SLIPWAY_CACHE_HOME is an absolute path", () => {
   vi.stubEnv("XDG_CACHE_HOME", join(folder, "../.."));
   vi.stubEnv("SLIPWAY_CACHE_HOME", join(folder, "other"));
-  expect(readCached(["a"])).toBeUndefined();
+  expect(readBuildCache(["a"])).toBeUndefined();
   vi.stubEnv("SLIPWAY_CACHE_HOME", "relative");
-  expect(readCached(["a"])).toBe("first");
+  expect(readBuildCache(["a"])).toBe("first");
 });
 
 /** Stops the next write of a file after so many characters, for what another process or the disk does meanwhile. */
@@ -80,12 +80,12 @@ function interruptWrite(length: number, meanwhile: () => void): void {
 test("while two writers overlap, a reader always finds a whole entry", () => {
   const seen: unknown[] = [];
   interruptWrite(100, () => {
-    seen.push(readCached(["a"]));
-    writeCached(["a"], "quick");
-    seen.push(readCached(["a"]));
+    seen.push(readBuildCache(["a"]));
+    writeBuildCache(["a"], "quick");
+    seen.push(readBuildCache(["a"]));
   });
-  writeCached(["a"], "slow");
-  expect([...seen, readCached(["a"])]).toEqual(["first", "quick", "slow"]);
+  writeBuildCache(["a"], "slow");
+  expect([...seen, readBuildCache(["a"])]).toEqual(["first", "quick", "slow"]);
   expect(readdirSync(folder)).toHaveLength(1);
 });
 
@@ -97,8 +97,8 @@ test.each([
   interruptWrite(length, () => {
     throw Object.assign(new Error(code), { code });
   });
-  writeCached(["a"], "second");
-  expect(readCached(["a"])).toBe("first");
+  writeBuildCache(["a"], "second");
+  expect(readBuildCache(["a"])).toBe("first");
   expect(readdirSync(folder)).toHaveLength(1);
 });
 
@@ -113,8 +113,8 @@ test.each([
     utimesSync(file, 2, 2);
   }
   utimesSync(entry, 1, 1);
-  readCached(["a"]);
-  writeCached(["b"], "second");
+  readBuildCache(["a"]);
+  writeBuildCache(["b"], "second");
   expect(readdirSync(folder)).toHaveLength(left + 2);
-  expect([readCached(["a"]), readCached(["b"])]).toEqual(["first", "second"]);
+  expect([readBuildCache(["a"]), readBuildCache(["b"])]).toEqual(["first", "second"]);
 });

@@ -13,7 +13,7 @@ const maxBytes = 128 * 2 ** 20;
 const maxEntries = 512;
 
 /** Returns what the same code of Slipway has stored under this key. */
-export function readCached<Value>(key: readonly unknown[]): Value | undefined {
+export function readBuildCache<Value>(key: readonly unknown[]): Value | undefined {
   return attempt(() => {
     const name = nameOf(key);
     const file = join(openFolder(), name);
@@ -25,7 +25,7 @@ export function readCached<Value>(key: readonly unknown[]): Value | undefined {
   });
 }
 
-export function writeCached(key: readonly unknown[], value: unknown): void {
+export function writeBuildCache(key: readonly unknown[], value: unknown): void {
   attempt(() => {
     const [folder, name, body] = [openFolder(), nameOf(key), JSON.stringify(value)];
     if (!runsDigestedCode()) return;

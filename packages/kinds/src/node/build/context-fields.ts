@@ -24,7 +24,7 @@ interface SyntaxNode {
 const PASSED_ON = "*";
 
 /** A plugin that finds the used fields during a build. If the context is passed on, any function's parameter may be it. */
-export function contextFields(mayDefineKind: (file: string, code: string) => boolean): {
+export function contextFieldsPlugin(mayDefineKind: (file: string, code: string) => boolean): {
   plugin: Plugin;
   found(): string[];
   /** Whether the module calls `secret` with options. Where that does not show, an older controller fails the render. */

@@ -3,7 +3,14 @@ import { basename, dirname } from "node:path";
 import { compileFunction } from "node:vm";
 import type { Plugin } from "rolldown";
 import type { StandIn } from "../../author/stand-in.ts";
-import { BUILTIN, describeProblem, isAuthorsFile, resolveOptions, sandboxModules, testingEntries } from "./bundle.ts";
+import {
+  BUILTIN,
+  bundlerResolveOptions,
+  describeBundlerProblem,
+  isAuthorsFile,
+  sandboxModulesPlugin,
+  testingEntries,
+} from "./bundle.ts";
 import { KindError } from "./kind-error.ts";
 import { ownFile } from "./own-code.ts";
 import { textModuleTypes } from "./text-files.ts";
@@ -36,17 +43,19 @@ export async function loadStandIns(
     input: module,
     cwd: folder,
     platform: "browser",
-    resolve: resolveOptions,
+    resolve: bundlerResolveOptions,
     moduleTypes: textModuleTypes,
     plugins: [
       standInModules,
-      sandboxModules(module),
+      sandboxModulesPlugin(module),
       { name: "files", load: (id) => void (isAuthorsFile(id, folder) && files.add(id)) },
     ],
     onLog: () => {},
     write: false,
     output: { format: "cjs", exports: "named", codeSplitting: false },
-  }).catch((error) => fail((error.errors ?? [error]).map((each: Error) => describeProblem(each, module)).join("\n")));
+  }).catch((error) =>
+    fail((error.errors ?? [error]).map((each: Error) => describeBundlerProblem(each, module)).join("\n")),
+  );
   const [missing] = output[0].imports;
   if (missing !== undefined)
     fail(`${basename(module)}: "${missing}" cannot be found. Install it, or correct the import.`);

@@ -8,8 +8,8 @@ import { byCodeUnit } from "@slipway/objects";
 
 const here = fileURLToPath(import.meta.url);
 /** The folder `src` or `dist` of this package. */
-export const ownCode: string = resolve(here, "../../..");
-export const ownFile = (path: string): string => join(ownCode, path + extname(here));
+export const ownCodeFolder: string = resolve(here, "../../..");
+export const ownFile = (path: string): string => join(ownCodeFolder, path + extname(here));
 
 const packages = ["cel", "core", "deploy", "kinds", "objects"];
 const tools = ["@jitl/quickjs-wasmfile-release-sync", "@jridgewell/sourcemap-codec", "fflate", "rolldown"];
@@ -35,7 +35,7 @@ export function runsDigestedCode(): boolean {
 
 function ownFiles(): readonly string[] {
   files ??= [
-    ...packages.flatMap((name) => codeIn(resolve(ownCode, "../..", name, basename(ownCode)))),
+    ...packages.flatMap((name) => codeIn(resolve(ownCodeFolder, "../..", name, basename(ownCodeFolder)))),
     ...tools.flatMap((name) => {
       const folders = createRequire(here).resolve.paths(name) ?? [];
       return folders.map((folder) => join(folder, name, "package.json")).find(existsSync) ?? [];

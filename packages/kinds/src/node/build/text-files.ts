@@ -25,7 +25,7 @@ export function describeUnknownExtension(file: string): string | undefined {
 const maxTextMib = 4;
 
 /** Decodes imported text as manifests are decoded, and with LF for line ends, so that every checkout builds the same code. */
-export function textFiles(problems: RolldownLog[]): Plugin {
+export function textFilesPlugin(problems: RolldownLog[]): Plugin {
   return {
     name: "text-files",
     load(id) {

@@ -1,12 +1,12 @@
 import { stat } from "node:fs/promises";
 import type { KindSpec } from "../../definition/kind-definition.ts";
-import { foresee, type NestedKind } from "../../render/foresee.ts";
+import { foreseeRenderProblems, type NestedKind } from "../../render/foresee.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import type { ChildChecker } from "../../render/trial/child-checker.ts";
 import { tryKind } from "../../render/trial.ts";
 import { findHelm } from "../helm/find-helm.ts";
 import { createRenderer } from "../sandbox/index.ts";
-import { readCached, writeCached } from "./cache.ts";
+import { readBuildCache, writeBuildCache } from "./cache.ts";
 
 interface Trial {
   readonly kind: KindSpec;
@@ -49,10 +49,10 @@ export async function logTrials(trials: readonly Trial[], log: (line: string) =>
     const foreseen =
       kind.charts && helm === undefined
         ? []
-        : await foresee(kind, renderer, { nested, source, checker: await checks?.load() });
+        : await foreseeRenderProblems(kind, renderer, { nested, source, checker: await checks?.load() });
     printed.length = 0; // what the code says about made-up edits helps nobody
     const lines = [...own, ...[...ofTexts, ...foreseen].map((warning) => `warning: ${warning}`)];
-    if (isRepeatable) writeCached(key, lines);
+    if (isRepeatable) writeBuildCache(key, lines);
     return lines;
   };
   try {
@@ -61,7 +61,7 @@ export async function logTrials(trials: readonly Trial[], log: (line: string) =>
         .filter(({ kind: { plural, group } }) => trial.kind.creates.includes(`${plural}.${group}`))
         .map(({ kind: { group, kind, schema } }) => ({ group, kind, schema }));
       const key = ["trial", trial, nested, trial.kind.charts && helm];
-      for (const line of readCached<readonly string[]>(key) ?? (await run(trial, nested, key))) log(line);
+      for (const line of readBuildCache<readonly string[]>(key) ?? (await run(trial, nested, key))) log(line);
     }
   } finally {
     await sandbox[Symbol.asyncDispose]();

@@ -12,7 +12,7 @@ interface SyntaxNode {
 }
 
 /** Blanks `rollout` in the object that defines a kind. Every other character keeps its place, for the source map. */
-export function withoutRollout(mayDefineKind: (file: string, code: string) => boolean): Plugin {
+export function withoutRolloutSettings(mayDefineKind: (file: string, code: string) => boolean): Plugin {
   return {
     name: "without-rollout",
     transform(code, id) {

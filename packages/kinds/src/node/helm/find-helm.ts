@@ -22,7 +22,7 @@ export async function findHelm(path: string): Promise<string> {
  * Returns the program that a shim of mise or asdf starts. A shim needs the user's environment and working folder, so it
  * runs once with those and without a chart. Helm tells its plugins where it is, and `env` serves as one.
  */
-export async function findBehindShim(shim: string, path: string, signal: AbortSignal): Promise<string> {
+export async function findProgramBehindShim(shim: string, path: string, signal: AbortSignal): Promise<string> {
   const plugins = await mkdtemp(join(tmpdir(), "slipway-helm-"));
   try {
     await mkdir(join(plugins, "locate"));

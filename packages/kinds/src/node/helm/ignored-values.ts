@@ -13,7 +13,7 @@ import {
 import { mergeValues } from "@slipway/objects/internal";
 import { readYamlDocuments } from "@slipway/objects/yaml";
 import type { KindCode } from "../../definition/kind-definition.ts";
-import type { ChartRequest, IgnoredValues } from "../../render/chart-read.ts";
+import type { ChartRequest, IgnoredChartValues } from "../../render/chart-read.ts";
 import { type ChartFiles, pathInChart, unpackChart } from "./chart-files.ts";
 import type { ChartRenderer } from "./chart-renderer.ts";
 
@@ -37,12 +37,12 @@ export async function findIgnoredValues(
   requests: readonly ChartRequest[],
   earlier: KindCode,
   charts: ChartRenderer,
-): Promise<readonly IgnoredValues[]> {
+): Promise<readonly IgnoredChartValues[]> {
   const code = gunzipSync(Buffer.from(earlier.bundle, "base64")).toString();
   const archives = [...new Set(code.match(/data:application\/gzip;helm-chart=[\w.+-]+;base64,[\w+/=]+/g))];
   const added = new Set(requests.map(({ archive }) => archive).filter((archive) => !archives.includes(archive)));
   const replaced = added.size === 0 ? [] : archives.flatMap(readChart);
-  const found: IgnoredValues[] = [];
+  const found: IgnoredChartValues[] = [];
   for (const archive of replaced.length === 0 ? [] : added) {
     const [next] = readChart(archive);
     const former = replaced.find(({ name }) => name === next?.name);

@@ -5,7 +5,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import type { ChartRequest } from "../../render/chart-read.ts";
-import { findBehindShim, findHelm } from "./find-helm.ts";
+import { findHelm, findProgramBehindShim } from "./find-helm.ts";
 
 const limits = { seconds: 30, cpuSeconds: 10, memoryMib: 192, outputMib: 4 } as const;
 
@@ -40,11 +40,11 @@ export async function runHelm(archive: Uint8Array, request: ChartRequest, option
   };
   // Outside the project's folder, a version manager may choose another version without failing.
   if (basename(dirname(onPath)) === "shims" && !behindShims.has(options)) {
-    return runBehindShim(await findBehindShim(onPath, path, signal));
+    return runBehindShim(await findProgramBehindShim(onPath, path, signal));
   }
   return runTemplate(behindShims.get(options) ?? onPath, archive, request, signal).catch((error: unknown) => {
     if (!(error instanceof NoAnswer)) throw error;
-    return findBehindShim(onPath, path, signal).then(runBehindShim, () => Promise.reject(error));
+    return findProgramBehindShim(onPath, path, signal).then(runBehindShim, () => Promise.reject(error));
   });
 }
 

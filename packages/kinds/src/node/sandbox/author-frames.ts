@@ -1,13 +1,13 @@
 import { decode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
 
-export interface Frame {
+export interface AuthorFrame {
   readonly name: string;
   /** The place as `file:line:column`, with the file relative to the module's folder. */
   readonly place: string;
 }
 
 /** Returns a function that finds the frames of the author's files in a stack trace of the bundle. */
-export function createFrameFinder(sourceMap: string | undefined): (stack: string) => Frame[] {
+export function createFrameFinder(sourceMap: string | undefined): (stack: string) => AuthorFrame[] {
   const { sources, mappings }: { sources: string[]; mappings: string } = JSON.parse(
     sourceMap ?? '{"sources":[],"mappings":""}',
   );

@@ -11,9 +11,9 @@ import {
 } from "../../guest/protocol.ts";
 import type { AskedChart } from "../../render/chart-read.ts";
 import { findChild } from "../../render/find-child.ts";
-import type { Answer, Lookup, RenderInput } from "../../render/renderer.ts";
-import type { Frame } from "./author-frames.ts";
-import { secretCalls } from "./secret-calls.ts";
+import type { Lookup, LookupAnswer, RenderInput } from "../../render/renderer.ts";
+import type { AuthorFrame } from "./author-frames.ts";
+import { createSecretCallHandler } from "./secret-calls.ts";
 
 /** How many calls of `observed` are noted, and how long each may be. A render beyond that is taken to have observed all children. */
 const MAX_OBSERVED = { count: 2000, length: 1000 } as const;
@@ -21,7 +21,7 @@ const MAX_LOG_LINES = 100;
 const urlParts = "href origin protocol username password host hostname port pathname search hash".split(" ");
 
 /** What a render did, apart from its result. */
-export interface SideEffects {
+export interface RenderSideEffects {
   readonly generated: Map<string, string>;
   readonly logs: string[];
   /** The calls of `observed`, by their keys. */
@@ -33,10 +33,10 @@ export interface SideEffects {
 }
 
 /** Answers a bundle's calls. Arguments are whatever the bundle sent, so each call must be safe with any JSON. */
-export function createAnswerer(
+export function createHostCallHandler(
   input: RenderInput | undefined,
-  effects: SideEffects,
-  findFrames: (stack: string) => Frame[],
+  effects: RenderSideEffects,
+  findFrames: (stack: string) => AuthorFrame[],
 ): (request: string) => string {
   const calls: HostCalls = {
     hash: (algorithm, bytes, key) =>
@@ -90,8 +90,8 @@ type InstanceCalls = Pick<
   "secret" | "secretWithOptions" | "observed" | "lookup" | "list" | "read" | "chart" | "askChart"
 >;
 
-function instanceCalls(input: RenderInput, effects: SideEffects): InstanceCalls {
-  const secret = secretCalls(input, effects.generated);
+function instanceCalls(input: RenderInput, effects: RenderSideEffects): InstanceCalls {
+  const secret = createSecretCallHandler(input, effects.generated);
   return {
     secret: (key) => secret(key, {}),
     secretWithOptions: secret,
@@ -131,7 +131,7 @@ function instanceCalls(input: RenderInput, effects: SideEffects): InstanceCalls 
     throw new Error("The object has not been read yet.");
   }
 
-  function answer(call: "lookup" | "list", wanted: Lookup, where: string | null): Answer {
+  function answer(call: "lookup" | "list", wanted: Lookup, where: string | null): LookupAnswer {
     const { resource, name, selector } = wanted;
     const isName = (text: unknown): boolean =>
       typeof text === "string" && text.isWellFormed() && /^(?!\.\.?$)[^/%]{1,253}$/.test(text);

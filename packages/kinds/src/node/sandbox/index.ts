@@ -5,8 +5,8 @@ import type { Rendering } from "../../guest/protocol.ts";
 import { withUniqueValues } from "../../record/unique-values.ts";
 import type { Renderer, RenderInput, RenderResult } from "../../render/renderer.ts";
 import type { ChartRenderer } from "../helm/chart-renderer.ts";
-import type { SideEffects } from "./host-calls.ts";
-import { Threads } from "./threads.ts";
+import type { RenderSideEffects } from "./host-calls.ts";
+import { SandboxThreadPool } from "./threads.ts";
 
 export type { Renderer, RenderInput, RenderResult } from "../../render/renderer.ts";
 
@@ -24,7 +24,7 @@ export interface RendererOptions {
 
 /** Returns a renderer that runs kinds in QuickJS, on worker threads. While idle, it does not keep the process alive. */
 export function createRenderer({ log, warmsUp }: RendererOptions = {}): Renderer {
-  const threads = new Threads();
+  const threads = new SandboxThreadPool();
   if (warmsUp) warmUp(threads);
   const stop = new AbortController();
   let charts: Promise<ChartRenderer> | undefined;
@@ -57,7 +57,7 @@ export function createRenderer({ log, warmsUp }: RendererOptions = {}): Renderer
         return { outcome: "failed", message: mask(outcome.failure), ...(isNotAllowed && { isNotAllowed }) };
       }
       try {
-        return resultOf(JSON.parse(outcome.text), input, effects as SideEffects, mask);
+        return resultOf(JSON.parse(outcome.text), input, effects as RenderSideEffects, mask);
       } catch {
         return { outcome: "failed", message: "the render's result is not a list of objects and a status." };
       }
@@ -88,7 +88,7 @@ export function createRenderer({ log, warmsUp }: RendererOptions = {}): Renderer
 }
 
 /** Runs a loop in the sandbox, so that V8 optimizes the engine. A failure to start is left for the first render to report. */
-function warmUp(threads: Threads): void {
+function warmUp(threads: SandboxThreadPool): void {
   const bundle = gzipSync("for (let step = 0; step < 50000; step++);").toString("base64");
   threads.run({ revision: "warm-up", code: { bundle } }).catch(() => {});
 }
@@ -100,7 +100,7 @@ function warmUp(threads: Threads): void {
 function resultOf(
   { children, status, needs, verdicts = [], used, selections }: Rendering,
   { name: instance, hasPlaceholders }: RenderInput,
-  effects: SideEffects,
+  effects: RenderSideEffects,
   mask: (text: string) => string,
 ): RenderResult {
   const isUnusable = (value: Rendering["status"]): boolean => !isJsonObject(value) || nestsDeeperThan(value, 200);

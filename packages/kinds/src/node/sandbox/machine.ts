@@ -14,7 +14,7 @@ declare const WebAssembly: {
 };
 
 /** The compiled engine, and a file from which its package resolves. */
-export interface Engine {
+export interface SandboxEngine {
   readonly module: object;
   readonly from: string;
 }
@@ -47,13 +47,13 @@ export interface MachineSnapshot {
   readonly parts: readonly { readonly at: number; readonly bytes: Uint8Array }[];
 }
 
-export interface RunOptions {
+export interface MachineRunOptions {
   /** The work allowed, in interrupt checks. QuickJS makes one for every 10,000 calls and jumps. */
   readonly checks: number;
   answer(request: string): string;
 }
 
-export type RunResult =
+export type MachineRunResult =
   | { readonly ended: "returned"; readonly text: string }
   | { readonly ended: "threw" | "work" | "memory"; readonly thrown: Thrown };
 
@@ -61,19 +61,19 @@ export type RunResult =
  * One instance of QuickJS. It uses the C interface directly: the library's wrappers keep state outside the engine's
  * memory, which a snapshot would miss. Values are rarely freed, because restoring a snapshot discards them all.
  */
-export class Machine {
+export class SandboxMachine {
   /** Whether the machine must be replaced. After a limit or a trap, much memory is in use or the stack pointer is wrong. */
   isSpent = false;
   #quickJs!: QuickJs;
   #memory!: Buffer;
   #heapStart = 0;
   #context: Pointer = 0;
-  #run: RunOptions | undefined;
+  #run: MachineRunOptions | undefined;
   #checksLeft = 0;
   #isOutOfMemory = false;
 
-  static async create(engine: Engine): Promise<Machine> {
-    const machine = new Machine();
+  static async create(engine: SandboxEngine): Promise<SandboxMachine> {
+    const machine = new SandboxMachine();
     // Pages cost nothing until they are written. With a fixed size, the limit is the same for every render.
     const pages = (STACK_SIZE + HEAP_MIB * MIB) / PAGE + 2;
     const wasmMemory = new WebAssembly.Memory({ initial: pages, maximum: pages });
@@ -100,7 +100,7 @@ export class Machine {
   }
 
   /** Evaluates a bundle. The machine must be new. */
-  load(code: string, run: RunOptions): RunResult {
+  load(code: string, run: MachineRunOptions): MachineRunResult {
     const js = this.#quickJs;
     const runtime = js._QTS_NewRuntime();
     js._QTS_RuntimeSetMaxStackSize(runtime, MIB);
@@ -128,7 +128,7 @@ export class Machine {
   }
 
   /** Calls the bundle in the state of `snapshot`. */
-  call(snapshot: MachineSnapshot, request: string, run: RunOptions): RunResult {
+  call(snapshot: MachineSnapshot, request: string, run: MachineRunOptions): MachineRunResult {
     for (const { at, bytes } of snapshot.parts) this.#memory.set(bytes, at);
     const js = this.#quickJs;
     const { context } = snapshot;
@@ -141,7 +141,7 @@ export class Machine {
     });
   }
 
-  #guard(run: RunOptions, work: () => Pointer): RunResult {
+  #guard(run: MachineRunOptions, work: () => Pointer): MachineRunResult {
     this.#run = run;
     this.#checksLeft = run.checks;
     let thrown: Thrown = {};
@@ -166,7 +166,7 @@ export class Machine {
   #answer(args: Pointer): Pointer {
     const js = this.#quickJs;
     const request = this.#read(js._QTS_GetString(this.#context, js._QTS_ArgvGetJSValueConstPointer(args, 0)));
-    const answer = (this.#run as RunOptions).answer(request);
+    const answer = (this.#run as MachineRunOptions).answer(request);
     // The engine does not see the host's work.
     this.#checksLeft -= 0.02 + (request.length + answer.length) / 50_000;
     return this.#string(answer);

@@ -3,9 +3,9 @@ import { Buffer } from "node:buffer";
 import { createHash, randomBytes, randomInt } from "node:crypto";
 import type { JsonObject, JsonValue } from "@slipway/objects";
 import type { SecretOptions } from "../../author/define-kind.ts";
-import { placeholderFor } from "../../render/placeholder.ts";
+import { secretPlaceholderFor } from "../../render/placeholder.ts";
 import type { RenderInput } from "../../render/renderer.ts";
-import { entryOfKey } from "../../render/secret-keys.ts";
+import { secretEntryOfKey } from "../../render/secret-keys.ts";
 
 const ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 const MAX_SECRETS = 1000;
@@ -25,7 +25,7 @@ const patterns: Readonly<Record<NonNullable<SecretOptions["format"]>, RegExp>> =
  * Returns the function that answers `secret` during one render.
  * @param generated gains the new values, by their entries
  */
-export function secretCalls(
+export function createSecretCallHandler(
   { secrets, emptyKeyCommand, hasPlaceholders }: RenderInput,
   generated: Map<string, string>,
 ): (key: JsonValue, options: JsonValue) => string {
@@ -35,7 +35,7 @@ export function secretCalls(
     const problem = findProblem(given);
     if (problem !== undefined) throw new Error(`secret(${JSON.stringify(key)}): ${problem}`);
     const options = given as SecretOptions; // as just checked
-    const [entry, call] = [entryOfKey(key), formatCall(key, options)];
+    const [entry, call] = [secretEntryOfKey(key), formatCall(key, options)];
     const first = firstCalls.get(entry) ?? call;
     firstCalls.set(entry, first);
     const known = (Object.hasOwn(secrets, entry) && secrets[entry]) || generated.get(entry);
@@ -99,7 +99,7 @@ function findMisfit(value: string, { format, length, bytes }: SecretOptions): st
 function generate({ format = "alphanumeric", length, bytes }: SecretOptions, seed: string | undefined): string {
   if (format === "alphanumeric") {
     const count = length ?? SIZES.usual;
-    if (seed !== undefined) return placeholderFor(seed, count);
+    if (seed !== undefined) return secretPlaceholderFor(seed, count);
     return Array.from({ length: count }, () => ALPHABET[randomInt(ALPHABET.length)]).join("");
   }
   const size = length === undefined ? (bytes ?? SIZES.usual) : Math.ceil(length * (format === "hex" ? 1 / 2 : 3 / 4));

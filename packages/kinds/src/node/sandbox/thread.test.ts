@@ -2,13 +2,13 @@ import type { Worker } from "node:worker_threads";
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { GUEST_FUNCTION, HOST_FUNCTION } from "../../guest/protocol.ts";
-import { Thread } from "./thread.ts";
+import { SandboxThread } from "./thread.ts";
 
 const bundleOf = (answer: string, first = "") =>
   gzipSync(`${first}; let calls = 0; globalThis["${GUEST_FUNCTION}"] = () => "${answer}" + ++calls`).toString("base64");
 
 async function runAlone(bundle: string) {
-  const thread = new Thread();
+  const thread = new SandboxThread();
   const result = await thread.run({ revision: "same", code: { bundle } }).finally(() => thread.stop());
   return ["text" in result ? result.text : result.failure, ...(result.effects?.logs ?? [])].join();
 }
@@ -29,7 +29,7 @@ test("threads that follow each other share a worker, and nothing of their code, 
 test("a worker that has failed before its first job reports that at once", async () => {
   const workers: Worker[] = [];
   const remember = (worker: Worker): void => void workers.push(worker);
-  const [withSpare, thread] = [new Thread(), new Thread()];
+  const [withSpare, thread] = [new SandboxThread(), new SandboxThread()];
   onTestFinished(async () => {
     process.off("worker", remember);
     await withSpare.stop();

@@ -2,8 +2,8 @@ import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
-import type { JobMessage, JobResult, SandboxJob, WorkerMessage } from "./job.ts";
-import type { Engine } from "./machine.ts";
+import type { SandboxJob, SandboxJobMessage, SandboxJobResult, WorkerMessage } from "./job.ts";
+import type { SandboxEngine } from "./machine.ts";
 
 declare const WebAssembly: { compile(bytes: Uint8Array): Promise<object> };
 
@@ -16,10 +16,10 @@ const SPARE_MS = 3_000;
 let spare: { readonly worker: Promise<Worker>; readonly timer: NodeJS.Timeout } | undefined;
 /** The errors of workers, kept because one that was started ahead of its job may fail before anybody listens. */
 const crashes: WeakMap<Worker, Error> = new WeakMap();
-let prepared: Promise<readonly [URL, Engine]> | undefined;
+let prepared: Promise<readonly [URL, SandboxEngine]> | undefined;
 
 /** A worker thread that runs one job at a time. It starts on demand, and keeps the process alive only while it works. */
-export class Thread {
+export class SandboxThread {
   #worker: Promise<Worker> | undefined;
   /** The code of the worker's previous job. */
   #code: SandboxJob["code"] | undefined;
@@ -33,12 +33,12 @@ export class Thread {
   }
 
   /** Runs a job, and calls `onLoaded` once the worker has started and has loaded the revision. */
-  async run(job: SandboxJob, onLoaded?: () => void): Promise<JobResult> {
+  async run(job: SandboxJob, onLoaded?: () => void): Promise<SandboxJobResult> {
     this.#isReusable = false;
     this.#worker ??= takeSpare() ?? start();
     const worker = await this.#worker;
     return new Promise((resolve) => {
-      const finish = (outcome: JobResult): void => {
+      const finish = (outcome: SandboxJobResult): void => {
         clearTimeout(timer);
         worker.off("message", hear).off("error", fail).off("exit", onExit).unref();
         this.#isReusable = !("failure" in outcome && outcome.isOverLimit);
@@ -60,7 +60,11 @@ export class Thread {
       worker.on("message", hear).on("error", fail).on("exit", onExit).ref();
       const { bundle, sourceMap, config } = job.code;
       const isSame = bundle === this.#code?.bundle && sourceMap === this.#code.sourceMap;
-      const message: JobMessage = { ...job, code: isSame ? { config } : job.code, isFirst: this.#code === undefined };
+      const message: SandboxJobMessage = {
+        ...job,
+        code: isSame ? { config } : job.code,
+        isFirst: this.#code === undefined,
+      };
       worker.postMessage(message);
       this.#code = job.code;
     });
@@ -96,7 +100,7 @@ async function start(): Promise<Worker> {
   return worker.on("error", (error) => crashes.set(worker, error));
 }
 
-async function compileEngine(): Promise<Engine> {
+async function compileEngine(): Promise<SandboxEngine> {
   const file = createRequire(import.meta.url).resolve("@jitl/quickjs-wasmfile-release-sync/wasm");
   return { module: await WebAssembly.compile(await readFile(file)), from: import.meta.url };
 }

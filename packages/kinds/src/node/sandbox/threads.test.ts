@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { JobResult, SandboxJob } from "./job.ts";
-import { Threads } from "./threads.ts";
+import type { SandboxJob, SandboxJobResult } from "./job.ts";
+import { SandboxThreadPool } from "./threads.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -9,10 +9,10 @@ afterEach(() => void vi.useRealTimers());
 function start(loadMs: (thread: number) => number = () => 0) {
   const ended: string[] = [];
   let created = 0;
-  const threads = new Threads(() => {
+  const threads = new SandboxThreadPool(() => {
     let [stop, waitMs] = [() => {}, loadMs(created++)];
     const run = ({ input }: SandboxJob, onLoaded?: () => void) =>
-      new Promise<JobResult>((resolve) => {
+      new Promise<SandboxJobResult>((resolve) => {
         stop = () => resolve({ failure: "stopped", isOverLimit: true });
         const call = () => {
           waitMs = 0;

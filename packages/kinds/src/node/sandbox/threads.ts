@@ -1,5 +1,5 @@
-import type { JobResult, SandboxJob } from "./job.ts";
-import { Thread } from "./thread.ts";
+import type { SandboxJob, SandboxJobResult } from "./job.ts";
+import { SandboxThread } from "./thread.ts";
 
 const MAX_THREADS = 3;
 /** How long a job may keep the others waiting. This decides only where jobs run, never their outcome. */
@@ -13,7 +13,7 @@ const MAX_SUSPECTS = 10_000;
 /** After so many slow jobs in a row, a namespace's other instances of that revision count as slow too. */
 const MAX_STRIKES = 3;
 
-type Runner = Pick<Thread, "run" | "stop">;
+type Runner = Pick<SandboxThread, "run" | "stop">;
 
 interface Task {
   readonly job: SandboxJob;
@@ -21,14 +21,14 @@ interface Task {
   readonly keys: readonly [string, string, string];
   /** Where the job runs. An `overdue` one began as a quick job, and may have to give its thread to another. */
   lane: "quick" | "overdue" | "slow";
-  settle(outcome: JobResult | Promise<JobResult>): void;
+  settle(outcome: SandboxJobResult | Promise<SandboxJobResult>): void;
 }
 
 /**
  * Runs one quick job at a time, those with the fewest slow neighbours first. Jobs that are known to be slow queue for
  * another thread, so that no number of them keeps a quick job waiting for more than a moment.
  */
-export class Threads implements AsyncDisposable {
+export class SandboxThreadPool implements AsyncDisposable {
   readonly #queue: Task[] = [];
   readonly #running = new Map<Task, Runner>();
   readonly #idle: Runner[] = [];
@@ -37,11 +37,11 @@ export class Threads implements AsyncDisposable {
   readonly #createThread: () => Runner;
   #isClosed = false;
 
-  constructor(createThread = (): Runner => new Thread()) {
+  constructor(createThread = (): Runner => new SandboxThread()) {
     this.#createThread = createThread;
   }
 
-  run(job: SandboxJob): Promise<JobResult> {
+  run(job: SandboxJob): Promise<SandboxJobResult> {
     const namespace = `${job.revision}/${job.input?.namespace || `/${job.input?.name}`}`;
     const keys = [job.revision, namespace, `${namespace}/${job.input?.name}`] as const;
     return new Promise((settle) => {

@@ -3,10 +3,16 @@ import { Buffer } from "node:buffer";
 import { parentPort, workerData } from "node:worker_threads";
 import { gunzipSync } from "node:zlib";
 import { type GuestRequest, NOT_ALLOWED } from "../../guest/protocol.ts";
-import { createFrameFinder, type Frame } from "./author-frames.ts";
-import { createAnswerer, type SideEffects, toJson } from "./host-calls.ts";
-import type { JobMessage, JobResult, SandboxJob, WorkerMessage } from "./job.ts";
-import { type Engine, HEAP_MIB, Machine, type MachineSnapshot, type RunResult } from "./machine.ts";
+import { type AuthorFrame, createFrameFinder } from "./author-frames.ts";
+import { createHostCallHandler, type RenderSideEffects, toJson } from "./host-calls.ts";
+import type { SandboxJob, SandboxJobMessage, SandboxJobResult, WorkerMessage } from "./job.ts";
+import {
+  HEAP_MIB,
+  type MachineRunResult,
+  type MachineSnapshot,
+  type SandboxEngine,
+  SandboxMachine,
+} from "./machine.ts";
 
 /** The work that a render may do, in interrupt checks: about a second of ordinary code. */
 const RENDER_CHECKS = 2000;
@@ -20,24 +26,24 @@ const plainErrors: readonly string[] = ["Error", "InternalError", "SlipwayError"
 /** The text of the plain Error with which early bundles refuse a lookup. It is part of stored code, and cannot change. */
 const storedRefusal = /(?:^|: )lookup cannot read /;
 
-type FrameFinder = (stack: string) => Frame[];
+type FrameFinder = (stack: string) => AuthorFrame[];
 type Loaded = { readonly size: number } & (
   | { readonly snapshot: MachineSnapshot; readonly findFrames: FrameFinder }
-  | { readonly refusal: JobResult }
+  | { readonly refusal: SandboxJobResult }
 );
 
 // The engine takes its time zone from here, and a render must not depend on the machine.
 Date.prototype.getTimezoneOffset = () => 0;
 
-const engine = workerData as Engine;
+const engine = workerData as SandboxEngine;
 /** The loaded revisions, the most recently used last. */
 const revisions = new Map<string, Loaded>();
-let machine: Machine | undefined;
+let machine: SandboxMachine | undefined;
 /** The last code that has loaded without printing anything. Loading it under another name would give the same. */
 let lastLoad: { readonly code: SandboxJob["code"]; readonly loaded: Loaded } | undefined;
 let latest: SandboxJob["code"] = { bundle: "" };
 
-parentPort?.on("message", ({ code, isFirst, ...job }: JobMessage) => {
+parentPort?.on("message", ({ code, isFirst, ...job }: SandboxJobMessage) => {
   if (isFirst) revisions.clear();
   latest = code.bundle === undefined ? { ...latest, config: code.config } : { ...code, bundle: code.bundle };
   void answer({ ...job, code: latest });
@@ -51,14 +57,14 @@ async function answer(job: SandboxJob): Promise<void> {
   parentPort?.postMessage(outcome);
 }
 
-async function run(job: SandboxJob): Promise<JobResult> {
+async function run(job: SandboxJob): Promise<SandboxJobResult> {
   const { code, input } = job;
   const revision = `${job.revision} ${code.sourceMap}`; // lines that move make no new revision
-  const effects: SideEffects = { generated: new Map(), logs: [], observed: new Map() };
+  const effects: RenderSideEffects = { generated: new Map(), logs: [], observed: new Map() };
   const loaded = revisions.get(revision) ?? (await load(job, effects));
   keep(revision, loaded);
   if ("refusal" in loaded) return loaded.refusal;
-  if (machine === undefined || machine.isSpent) machine = await Machine.create(engine);
+  if (machine === undefined || machine.isSpent) machine = await SandboxMachine.create(engine);
   parentPort?.postMessage("loaded" satisfies WorkerMessage);
   const request: GuestRequest =
     input === undefined
@@ -76,16 +82,16 @@ async function run(job: SandboxJob): Promise<JobResult> {
         };
   const ending = machine.call(loaded.snapshot, toJson(request), {
     checks: input === undefined ? LOAD_CHECKS : RENDER_CHECKS,
-    answer: createAnswerer(input, effects, loaded.findFrames),
+    answer: createHostCallHandler(input, effects, loaded.findFrames),
   });
   return { ...resultOf(ending, "the render", loaded.findFrames), effects };
 }
 
-async function load({ code }: SandboxJob, effects: SideEffects): Promise<Loaded> {
+async function load({ code }: SandboxJob, effects: RenderSideEffects): Promise<Loaded> {
   if (lastLoad?.code.bundle === code.bundle && lastLoad.code.sourceMap === code.sourceMap) return lastLoad.loaded;
   const findFrames = createFrameFinder(code.sourceMap === undefined ? undefined : unpack(code.sourceMap));
-  machine = await Machine.create(engine);
-  const answer = createAnswerer(undefined, effects, findFrames);
+  machine = await SandboxMachine.create(engine);
+  const answer = createHostCallHandler(undefined, effects, findFrames);
   const ending = machine.load(unpack(code.bundle), { checks: LOAD_CHECKS, answer });
   if (ending.ended !== "returned") {
     return { refusal: { ...resultOf(ending, "loading the module", findFrames), effects }, size: 1024 * 1024 };
@@ -111,7 +117,7 @@ function unpack(packed: string): string {
   return gunzipSync(Buffer.from(packed, "base64"), { maxOutputLength: MAX_UNPACKED_BYTES }).toString();
 }
 
-function resultOf(ending: RunResult, activity: string, findFrames: FrameFinder): JobResult {
+function resultOf(ending: MachineRunResult, activity: string, findFrames: FrameFinder): SandboxJobResult {
   if (ending.ended === "returned") return { text: ending.text };
   const { name = "Error", message = "", stack = "" } = ending.thrown;
   const fact = {

@@ -1,6 +1,6 @@
 /** Notes what the renders of a preview ask of charts, so that the plan can name the values that a new version ignores. */
 import type { KindCode } from "../../definition/kind-definition.ts";
-import type { ChartRequest, IgnoredValues } from "../../render/chart-read.ts";
+import type { ChartRequest, IgnoredChartValues } from "../../render/chart-read.ts";
 import type { Renderer } from "../../render/renderer.ts";
 
 const maxRequests = 100;
@@ -25,7 +25,7 @@ export class ChartRequests {
     this.renderer = renderer.renderChart === undefined ? renderer : { ...renderer, renderChart };
   }
 
-  async findIgnored(earlier: KindCode | undefined): Promise<readonly IgnoredValues[]> {
+  async findIgnored(earlier: KindCode | undefined): Promise<readonly IgnoredChartValues[]> {
     if (earlier === undefined || this.#requests.size === 0) return [];
     return (await this.renderer.findIgnoredValues?.([...this.#requests.values()], earlier)) ?? [];
   }

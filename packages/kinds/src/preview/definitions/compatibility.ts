@@ -12,7 +12,13 @@ import {
   withValueAt,
 } from "@slipway/objects";
 import { applyDefaults, parseStructuralSchema, prune, type StructuralSchema, validate } from "@slipway/objects/schema";
-import { crdLabel, instanceCrd, servedBy, servedVersions, specResolverOf } from "../../definition/instance-crd.ts";
+import {
+  crdLabel,
+  instanceCrd,
+  instancesServedBy,
+  servedVersions,
+  specResolverOf,
+} from "../../definition/instance-crd.ts";
 import type { KindDefinition, KindSpec } from "../../definition/kind-definition.ts";
 import { formatKey, listSome } from "../../definition/names.ts";
 import { keywordsTo, parsePath, pathsOf, schemaAt } from "../../schema/field-paths.ts";
@@ -21,7 +27,7 @@ import { pruneSpec } from "../../schema/resolve-spec.ts";
 /** Whether the stored instances have to be checked before `spec` may replace what the CRD serves. */
 export function changesSchema(spec: KindSpec, crd: KubernetesObject): boolean {
   const [before, after] = [crd, instanceCrd(spec, crd)]
-    .map(servedBy)
+    .map(instancesServedBy)
     .map(({ kind, ...rest }) => ({ ...kind, ...rest }));
   return !jsonEquals(before, after);
 }
@@ -36,9 +42,9 @@ export function findIncompatibility(
   crd: KubernetesObject,
   instances: readonly KubernetesObject[],
 ): { readonly message: string; readonly removesUsedField?: boolean } | undefined {
-  const before = servedBy(crd);
+  const before = instancesServedBy(crd);
   const wanted = instanceCrd(spec, crd);
-  const after = servedBy(wanted);
+  const after = instancesServedBy(wanted);
   if (before.kind.kind !== after.kind.kind || before.isNamespaced !== after.isNamespaced) {
     return {
       message: `the kind's name and scope cannot change. Keep them as in the CRD ${crd.metadata.name}, or choose another plural.`,
@@ -91,7 +97,7 @@ function specCheck(
 ): (stored: JsonObject) => Misfit | undefined {
   const rules = readRules(next, "spec");
   const [before, after] = [specResolverOf(crd), specResolverOf(wanted)];
-  const { specSchema } = servedBy(wanted);
+  const { specSchema } = instancesServedBy(wanted);
   const types = parseStructuralSchema(withoutFormats(specSchema), { rules: "lenient" }).schema ?? next;
   const known = before.names.schema;
   return (stored) => {
@@ -139,7 +145,7 @@ export function findTakenCrd(crd: KubernetesObject | undefined): string | undefi
 }
 
 /** Describes a chain of kinds that leads from a definition back to itself through `creates`. */
-export function findCycle(definition: KindDefinition, all: readonly KubernetesObject[]): string | undefined {
+export function findNestingCycle(definition: KindDefinition, all: readonly KubernetesObject[]): string | undefined {
   const start = definition.metadata.name ?? "";
   const creates = new Map(
     [...all, definition].map((each) => [textAt(each, "metadata", "name"), textsAt(each, "spec", "creates")]),

@@ -21,7 +21,7 @@ import { serviceAccountKind } from "../../definition/rights-finalizer.ts";
 import { ifForbidden } from "../../instances/cluster/faults.ts";
 import { instanceKindOf, isKindDefinition } from "../../operations/definitions.ts";
 import { withoutPodRight } from "../../operations/pod-right.ts";
-import { nameOf } from "../../release/stored/links.ts";
+import { nameOfDefinition } from "../../release/stored/links.ts";
 
 export interface KindSync {
   /** The input, with the synced kinds as `synth` writes them. */
@@ -41,7 +41,7 @@ export async function findSync(
   signal: AbortSignal,
 ): Promise<KindSync | undefined> {
   const objects = compiled.flatMap((each) => objectOf(each) ?? []);
-  const names = objects.filter(isKindDefinition).map(nameOf);
+  const names = objects.filter(isKindDefinition).map(nameOfDefinition);
   const live = await client.list(kindDefinitionKind, { signal }).then(
     ({ items }) => items as readonly KindDefinition[], // by their CRD
     (error: unknown) => (isKindAbsent(error) ? [] : Promise.reject(error)),
@@ -57,9 +57,9 @@ export async function findSync(
     const isOfModule = each.transformer === "defineKind";
     return isOfModule ? { ...each, value: createValue(withSyncOptions(withoutPodRight(object))) } : each;
   });
-  const present = live.filter((each) => byKind.has(nameOf(each)));
+  const present = live.filter((each) => byKind.has(nameOfDefinition(each)));
   const removals = await Promise.all(present.map((each) => findDroppedRights(each, syncers, client, signal)));
-  const lacking = live.filter((each) => !names.includes(nameOf(each)));
+  const lacking = live.filter((each) => !names.includes(nameOfDefinition(each)));
   const absent = await Promise.all(lacking.map((each) => noteAbsence(each, present, client, signal)));
   return { compiled: committed, syncers, removals: removals.flat(), absent: absent.flat() };
 }
@@ -90,7 +90,9 @@ async function findSyncers(
     client
       .get({ ...serviceAccountKind, namespace: kindsNamespace, name }, { signal })
       .catch(ifForbidden(() => undefined));
-  const signs = await Promise.all(names.map((name) => live.find((each) => nameOf(each) === name) ?? readAccount(name)));
+  const signs = await Promise.all(
+    names.map((name) => live.find((each) => nameOfDefinition(each) === name) ?? readAccount(name)),
+  );
   const [usual] = signs.flatMap((sign) => (sign && syncerOf(sign)) ?? []);
   return new Map(
     names.flatMap((name, index) => {
@@ -136,7 +138,7 @@ async function noteAbsence(
   const tool = syncerOf(absent)?.name;
   const siblings = present.filter((each) => syncerOf(each)?.name === tool);
   if (tool === undefined || siblings.length === 0 || absent.metadata.deletionTimestamp !== undefined) return [];
-  const hasLeft = siblings.some((each) => nameOf(absent) in (publicationOf(each)?.with ?? {}));
+  const hasLeft = siblings.some((each) => nameOfDefinition(absent) in (publicationOf(each)?.with ?? {}));
   const count = await countInstancesOf(absent, client, signal);
   const fact = hasLeft ? "it was built with these kinds" : `${tool} applies it too`;
   const use = count === undefined ? "You may not list its instances" : `It has ${countInstances(count)}`;

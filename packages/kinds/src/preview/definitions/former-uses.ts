@@ -2,9 +2,9 @@
 import { type KubernetesObject, objectAt, objectsAt, parseApiVersion, textAt } from "@slipway/objects";
 import { instanceCrd, servedVersions, specResolverOf } from "../../definition/instance-crd.ts";
 import type { KindSpec } from "../../definition/kind-definition.ts";
-import { controllerManager, formatKey } from "../../definition/names.ts";
+import { controllerFieldManager, formatKey } from "../../definition/names.ts";
 
-export interface FormerUse {
+export interface FormerApiUse {
   /** A version, or the path of a field: `v1alpha1`, `spec.replicaCount`. */
   readonly former: string;
   /** The version or the path that replaces the former one. */
@@ -16,11 +16,11 @@ export interface FormerUse {
 }
 
 /** Lists the former versions and field names with the instances that use each. `crd` is the one in the cluster. */
-export function findFormerUses(
+export function findFormerApiUses(
   spec: KindSpec,
   crd: KubernetesObject,
   instances: readonly KubernetesObject[],
-): readonly FormerUse[] {
+): readonly FormerApiUse[] {
   const { version: present, formerVersions = [] } = spec;
   const versions = [...new Set([...formerVersions, ...servedVersions(crd)])]
     .filter((version) => version !== present)
@@ -49,7 +49,7 @@ export function findFormerUses(
 /** The managers whose last write had this version. Those who only read, or have changed nothing, leave no trace. */
 function managersUsing(version: string, instance: KubernetesObject): readonly string[] {
   const entries = objectsAt(instance, "metadata", "managedFields")
-    .filter(({ manager, subresource }) => manager !== controllerManager && subresource !== "status")
+    .filter(({ manager, subresource }) => manager !== controllerFieldManager && subresource !== "status")
     .map((entry) => ({
       manager: textAt(entry, "manager"),
       time: textAt(entry, "time"),

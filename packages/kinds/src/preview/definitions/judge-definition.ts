@@ -2,24 +2,24 @@
 import { refOfChild } from "@slipway/deploy/engine";
 import { formatReference, type KubernetesObject, textAt } from "@slipway/objects";
 import { groupBy } from "@slipway/objects/facts";
-import { savedAnnotation, statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf, savedAnnotation } from "../../definition/definition-status.ts";
 import { formatKey, listSome } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
-import { droppedRights, formatRight, hasRight, type Right } from "../../definition/rights.ts";
+import { droppedRights, formatRight, hasRight, type KindRight } from "../../definition/rights.ts";
 import { resourceName, resourceOf } from "../../instances/cache/resources.ts";
 import type { KindState, RunningKind } from "../../instances/cache/running-kind.ts";
-import { isForgettable } from "../../instances/prune/left-behind.ts";
+import { isForgettableChild } from "../../instances/prune/left-behind.ts";
 import { renderInstance } from "../../instances/render/render-instance.ts";
 import { renderRequestFor } from "../../instances/render/render-request.ts";
 import { recordedChildren } from "../../record/children.ts";
-import { revisionFor } from "../../release/decide/assignment.ts";
-import { isPaused } from "../../release/stored/instance.ts";
-import { assignmentOf } from "../../release/stored/revisions.ts";
+import { assignedRevisionOf } from "../../release/decide/assignment.ts";
+import { isInstancePaused } from "../../release/stored/instance.ts";
+import { revisionAssignmentOf } from "../../release/stored/revisions.ts";
 import { forEachInstance } from "../instances/preview-instances.ts";
 
 /** An entry of `creates` or `reads` that an instance needs, and that the definition lacks. */
 export interface NeededRight {
-  readonly right: Right;
+  readonly right: KindRight;
   readonly by: "child" | "leftChild" | "code" | "pausedCode";
   /** Who needs the right: a child, or else the instance. */
   readonly subject: string;
@@ -27,7 +27,7 @@ export interface NeededRight {
   readonly revision: string;
 }
 
-export interface Judgement {
+export interface DefinitionJudgement {
   /** The needed rights that forbid publishing the definition. */
   readonly refused: readonly NeededRight[];
   readonly tolerated: readonly NeededRight[];
@@ -53,9 +53,9 @@ interface JudgeOptions {
 export async function judgeDefinition(
   kind: RunningKind,
   { revision, present, revisions, known = new WeakMap() }: JudgeOptions,
-): Promise<Judgement> {
+): Promise<DefinitionJudgement> {
   const names = [...revisions.keys()];
-  const assignment = assignmentOf(present, names);
+  const assignment = revisionAssignmentOf(present, names);
   const [needs, unchecked]: [NeededRight[], string[]] = [[], []];
   const keys = kind.instances.summaries().map(({ key }) => key);
   await forEachInstance(keys, 3, kind, async (key) => {
@@ -63,8 +63,8 @@ export async function judgeDefinition(
     if (packed === undefined) return;
     const instance = known.has(packed) ? undefined : kind.instances.get(key);
     if (instance === undefined) return void needs.push(...(known.get(packed) ?? []));
-    const runs = textAt(instance, "status", "revision") || revisionFor(instance, assignment, names);
-    const recorded = needsOfChildren(instance, kind.state);
+    const runs = textAt(instance, "status", "revision") || assignedRevisionOf(instance, assignment, names);
+    const recorded = rightsNeededByChildren(instance, kind.state);
     needs.push(...recorded);
     try {
       const rendered = await needsOfCode(instance, revisions.get(runs), kind);
@@ -76,7 +76,7 @@ export async function judgeDefinition(
     }
   });
 
-  const { revision: accepted, completedRevisions = [] } = statusOf(present);
+  const { revision: accepted, completedRevisions = [] } = definitionStatusOf(present);
   const isReturnOrSave =
     completedRevisions.includes(revision) || present.metadata.annotations?.[savedAnnotation] === revision;
   // Once a revision is accepted, moving on to it is what helps an instance that is unpaused, edited or ordered meanwhile.
@@ -86,7 +86,7 @@ export async function judgeDefinition(
 }
 
 /** The missing rights that an instance's children need. Without its resource in `creates`, the kind can neither see nor delete a child. */
-export function needsOfChildren(
+export function rightsNeededByChildren(
   instance: KubernetesObject,
   { definition: { spec }, kinds }: Pick<KindState, "definition" | "kinds">,
 ): readonly NeededRight[] {
@@ -94,9 +94,9 @@ export function needsOfChildren(
   return recordedChildren(instance).flatMap((child) => {
     const ref = refOfChild(child);
     const resource = resourceOf(ref, kinds);
-    if (resource === undefined || isForgettable(child)) return [];
+    if (resource === undefined || isForgettableChild(child)) return [];
     const scope = spec.scope === "Namespaced" && !resource.namespaced ? "Cluster" : undefined;
-    const right: Right = { setting: "creates", resource: resourceName(resource), scope };
+    const right: KindRight = { setting: "creates", resource: resourceName(resource), scope };
     if (hasRight(spec, right)) return [];
     return { right, by: child.isLeftBehind ? "leftChild" : "child", subject: formatReference(ref), revision };
   });
@@ -112,7 +112,7 @@ async function needsOfCode(
   const result = await renderInstance(renderRequestFor(instance, revision, kind), kind);
   return ("dropped" in result ? result.dropped : []).map((right) => ({
     right,
-    by: right.setting === "reads" && isPaused(instance) ? "pausedCode" : "code",
+    by: right.setting === "reads" && isInstancePaused(instance) ? "pausedCode" : "code",
     subject: formatKey(instance.metadata),
     revision: revision.name,
   }));
@@ -128,13 +128,13 @@ const facts: Readonly<Record<NeededRight["by"], string>> = {
 
 interface DescribedNeed {
   readonly entry: string;
-  readonly setting: Right["setting"];
+  readonly setting: KindRight["setting"];
   /** Who needs the entry, as a clause. */
   readonly fact: string;
 }
 
 /** Describes each needed entry once. The order of the needs makes no difference. */
-export function describeNeeds(needs: readonly NeededRight[]): readonly DescribedNeed[] {
+export function describeNeededRights(needs: readonly NeededRight[]): readonly DescribedNeed[] {
   const byEntry = groupBy(needs, ({ right }) => `${right.setting} ${formatRight(right)}`);
   return [...byEntry]
     .sort(([a], [b]) => (a < b ? -1 : 1))

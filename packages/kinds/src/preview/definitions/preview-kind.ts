@@ -15,31 +15,31 @@ import {
   textAt,
 } from "@slipway/objects";
 import { isKindAbsent } from "@slipway/objects/cluster";
-import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
-import { servedBy } from "../../definition/instance-crd.ts";
+import { definitionStatusOf, withdrawnRevisionsOf } from "../../definition/definition-status.ts";
+import { instancesServedBy } from "../../definition/instance-crd.ts";
 import { type KindDefinition, kindDefinitionKind, kindsNamespace } from "../../definition/kind-definition.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { hasRightsFinalizer, serviceAccountKind } from "../../definition/rights-finalizer.ts";
 import { findStageProblems } from "../../definition/stage-problems.ts";
 import { findRevision } from "../../operations/read-revisions.ts";
 import { recordedChildren } from "../../record/children.ts";
-import { recordAnnotation } from "../../record/instance-record.ts";
+import { instanceRecordAnnotation } from "../../record/instance-record.ts";
 import { rolloutInstanceOf } from "../../release/stored/instance.ts";
-import { commandTargetOf, withdrawnMessage } from "../../release/view/words.ts";
-import type { IgnoredValues } from "../../render/chart-read.ts";
+import { commandArgumentsOf, withdrawnMessage } from "../../release/view/words.ts";
+import type { IgnoredChartValues } from "../../render/chart-read.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { withComingClasses } from "../instances/check-classes.ts";
 import type { InstancePreview } from "../instances/preview.ts";
 import { previewInstances } from "../instances/preview-instances.ts";
-import { runningSecrets } from "../instances/running-secrets.ts";
+import { runningSecretsAdder } from "../instances/running-secrets.ts";
 import { openKind } from "../open-kind.ts";
 import { PublishedKinds, stateAfterPublishing } from "../published-kinds.ts";
 import { ChartRequests } from "./chart-requests.ts";
-import { changesSchema, findCycle, findIncompatibility, findTakenCrd } from "./compatibility.ts";
-import { type FormerUse, findFormerUses } from "./former-uses.ts";
+import { changesSchema, findIncompatibility, findNestingCycle, findTakenCrd } from "./compatibility.ts";
+import { type FormerApiUse, findFormerApiUses } from "./former-uses.ts";
 import { previewRights, warnOfDroppedRules } from "./preview-rights.ts";
-import { findLagging, type Schedule } from "./preview-schedule.ts";
-import { afterChanges, withUnpublishedSchemas } from "./unpublished-schemas.ts";
+import { findLaggingInstances, type PreviewedSchedule } from "./preview-schedule.ts";
+import { instancesAfterOuterChanges, withUnpublishedSchemas } from "./unpublished-schemas.ts";
 
 /** What publishing a definition would do. */
 export interface KindPreview {
@@ -53,11 +53,11 @@ export interface KindPreview {
   /** The instances that would move to the revision. */
   readonly moving: readonly InstancePreview[];
   /** Who would move when, as `previewRelease` tells. @default all move in waves, without a wait */
-  readonly schedule?: Schedule | undefined;
+  readonly schedule?: PreviewedSchedule | undefined;
   /** Who uses the former versions and field names. @default there are none */
-  readonly formerUses?: readonly FormerUse[] | undefined;
+  readonly formerUses?: readonly FormerApiUse[] | undefined;
   /** What the kind passes to charts whose new versions ignore it. @default nothing */
-  readonly ignoredValues?: readonly IgnoredValues[] | undefined;
+  readonly ignoredValues?: readonly IgnoredChartValues[] | undefined;
   /** Whether the revision fails for an instance that has an unfinished rollout's revision, from which an undo leads back. @default false */
   readonly failsAfterUnfinished?: boolean | undefined;
   /** Whether the definition removes a field that outer kinds have to unset first. @default false */
@@ -137,16 +137,16 @@ export async function previewKind(
     findNested: nested.find,
     presentRevision: (instance) =>
       ["", running?.name].includes(textAt(instance, "status", "revision")) ? running : undefined,
-    addRunningSecrets: running && runningSecrets(present as KindDefinition, running, kind),
+    addRunningSecrets: running && runningSecretsAdder(present as KindDefinition, running, kind),
     patienceMs: { outage: 20_000, authorization: 3_000 },
     onProgress,
   }).catch(asReadFailure(name));
   const ignoredValues = await charts.findIgnored(running?.code);
-  const { revision: latest = "", completedRevisions = [] } = statusOf(present);
+  const { revision: latest = "", completedRevisions = [] } = definitionStatusOf(present);
   const isUnfinished =
     completedRevisions.length > 0 &&
     !completedRevisions.includes(latest) &&
-    !withdrawnOf(present ?? definition).includes(latest);
+    !withdrawnRevisionsOf(present ?? definition).includes(latest);
   const failsAfterUnfinished =
     isUnfinished &&
     moving.some(
@@ -214,8 +214,9 @@ async function checkDefinition(
   // An outer instance that was not rendered may unset the field or not.
   const unrendered = new Set(moved.flatMap((each) => each.unrendered?.uid ?? []));
   const known = instances.filter(({ metadata }) => !metadata.ownerReferences?.some(({ uid }) => unrendered.has(uid)));
-  const followsOuter = removesUsedField && misfit(afterChanges(known, moved)) === undefined;
-  const doubt = followsOuter && known.length < instances.length && misfit(afterChanges(instances, moved))?.message;
+  const followsOuter = removesUsedField && misfit(instancesAfterOuterChanges(known, moved)) === undefined;
+  const doubt =
+    followsOuter && known.length < instances.length && misfit(instancesAfterOuterChanges(instances, moved))?.message;
   const published = (present ?? definition) as KindDefinition; // by its CRD
   const access = { client, renderer, signal, skipsUnreadable };
   const rights =
@@ -235,24 +236,24 @@ async function checkDefinition(
     present?.metadata.deletionTimestamp === undefined || (await takesNewCode(present, client, signal))
       ? undefined
       : `it is being deleted, and slipway apply would wait for that. To publish it anew and keep its instances, first run: kubectl patch kinddefinition ${name} --type merge -p '{"metadata":{"finalizers":null}}'`,
-    findCycle(definition, [
+    findNestingCycle(definition, [
       ...released,
       ...definitions.filter((each) => !released.some(({ metadata }) => metadata.name === each.metadata.name)),
     ]),
     followsOuter ? undefined : message,
-    present !== undefined && withdrawnOf(present).includes(revision.name)
+    present !== undefined && withdrawnRevisionsOf(present).includes(revision.name)
       ? withdrawnMessage(
-          commandTargetOf(definition.spec.kind, statusOf(present).rollout),
+          commandArgumentsOf(definition.spec.kind, definitionStatusOf(present).rollout),
           revision.name,
-          statusOf(present).revision,
+          definitionStatusOf(present).revision,
         )
       : undefined,
     ...findStageProblems(definition.spec.rollout, definition.spec.scope),
     ...(rights?.refusals ?? []),
   ].filter((refusal) => refusal !== undefined);
   const own = { definition, revision: revision.name, instances: instances.map(rolloutInstanceOf) };
-  const lagging = await findLagging(own, released, definitions, lister, signal);
-  const formerUses = isServed ? findFormerUses(definition.spec, crd, instances) : [];
+  const lagging = await findLaggingInstances(own, released, definitions, lister, signal);
+  const formerUses = isServed ? findFormerApiUses(definition.spec, crd, instances) : [];
   const preview = {
     revision: revision.name,
     refusals,
@@ -272,16 +273,16 @@ async function listInstances(
   signal: AbortSignal,
 ): Promise<readonly KubernetesObject[]> {
   try {
-    return (await client.list(servedBy(crd).kind, { signal, reduce: withoutDetails })).items;
+    return (await client.list(instancesServedBy(crd).kind, { signal, reduce: withoutDetails })).items;
   } catch (error) {
-    if (isKindAbsent(error) && present !== undefined && !statusOf(present).instances) return [];
+    if (isKindAbsent(error) && present !== undefined && !definitionStatusOf(present).instances) return [];
     throw error;
   }
 }
 
 /** Whether a deleted definition works on. An early controller ignores its code, and puts no finalizer on its account. */
 async function takesNewCode(deleted: KubernetesObject, client: KubeClient, signal: AbortSignal): Promise<boolean> {
-  if (!statusOf(deleted).instances) return false;
+  if (!definitionStatusOf(deleted).instances) return false;
   const { name = "" } = deleted.metadata;
   const account = await client.get({ ...serviceAccountKind, namespace: kindsNamespace, name }, { signal });
   return account !== undefined && hasRightsFinalizer(account);
@@ -289,7 +290,11 @@ async function takesNewCode(deleted: KubernetesObject, client: KubeClient, signa
 
 /** Leaves out the largest parts of an instance, which the checks over all instances do not need. */
 function withoutDetails(instance: KubernetesObject): KubernetesObject {
-  const { [recordAnnotation]: _, [lastAppliedAnnotation]: __, ...annotations } = instance.metadata.annotations ?? {};
+  const {
+    [instanceRecordAnnotation]: _,
+    [lastAppliedAnnotation]: __,
+    ...annotations
+  } = instance.metadata.annotations ?? {};
   const managedFields = objectsAt(instance, "metadata", "managedFields").map(({ fieldsV1: _, ...entry }) => entry);
   const children = recordedChildren(instance).map(({ apiVersion, kind, namespace, name, uid, isLeftBehind }) => ({
     apiVersion,

@@ -4,16 +4,16 @@ import { foldTexts, groupBy } from "@slipway/objects/facts";
 import { countInstances, listSome } from "../../definition/names.ts";
 import { isAffected } from "../../release/decide/blame.ts";
 import { idleChangesIn, triableChangesIn } from "../../release/decide/changes.ts";
-import type { Scheduled } from "../../release/decide/schedule.ts";
-import type { Behind } from "../../release/decide/standing.ts";
+import type { ScheduledRelease } from "../../release/decide/schedule.ts";
+import type { BehindStanding } from "../../release/decide/standing.ts";
 import type { Member } from "../../release/decide/trees.ts";
 import { hasRegressed, verificationsIn } from "../../release/decide/verification-results.ts";
-import { verificationsWith } from "../../release/decide/verification-rounds.ts";
+import { verificationsAfterMove } from "../../release/decide/verification-rounds.ts";
 import type { InstancePreview } from "../instances/preview.ts";
 
 type FindPreview = (member: Member) => InstancePreview | undefined;
 
-export function describeProof({ standings }: Scheduled, findPreview: FindPreview): readonly string[] {
+export function describeProof({ standings }: ScheduledRelease, findPreview: FindPreview): readonly string[] {
   const behind = standings.filter((each) => each.is === "behind");
   const changed = behind.filter(({ target, round }) => target.lagging.some(isAffected) || (round && !round.onlyFor));
   const unrun = behind.flatMap(({ target }) =>
@@ -29,8 +29,11 @@ export function describeProof({ standings }: Scheduled, findPreview: FindPreview
   ];
 }
 
-function describeVerifications(behind: readonly Behind[], changed: readonly Behind[]): readonly string[] {
-  const all = changed.map(({ tree, target }) => verificationsWith(tree, target.lagging));
+function describeVerifications(
+  behind: readonly BehindStanding[],
+  changed: readonly BehindStanding[],
+): readonly string[] {
+  const all = changed.map(({ tree, target }) => verificationsAfterMove(tree, target.lagging));
   const used = groupBy(all.flat(), ({ id }) => id);
   const alone = behind.flatMap(
     ({ round }) => round?.verifications.filter(({ id }) => round.onlyFor?.includes(id) && !used.has(id)) ?? [],
@@ -53,7 +56,7 @@ function describeVerifications(behind: readonly Behind[], changed: readonly Behi
   ];
 }
 
-function findUntried(behind: readonly Behind[]): readonly string[] {
+function findUntried(behind: readonly BehindStanding[]): readonly string[] {
   const triable = new Set(behind.flatMap((each) => (each.health === "down" ? [] : triableChangesIn(each))));
   const idle = behind.flatMap(idleChangesIn).filter(({ change }) => !triable.has(change));
   const down = behind.filter(
@@ -74,8 +77,8 @@ function findUntried(behind: readonly Behind[]): readonly string[] {
   ];
 }
 
-function findRemoved({ tree, target }: Behind): readonly Line[] {
-  const kept = verificationsWith(tree, target.lagging).map(({ id }) => id);
+function findRemoved({ tree, target }: BehindStanding): readonly Line[] {
+  const kept = verificationsAfterMove(tree, target.lagging).map(({ id }) => id);
   return verificationsIn(tree)
     .filter((each) => hasRegressed(each) && !kept.includes(each.id))
     .map(({ member, name }) => about(member, `${name} is removed although it fails, so that fault can reach everybody`))
@@ -86,7 +89,7 @@ function findRemoved({ tree, target }: Behind): readonly Line[] {
  * Names the nested instances whose statuses change. A preview cannot show the effect, because it renders a parent with
  * the present ones.
  */
-function findNewStatuses({ target }: Behind): readonly Line[] {
+function findNewStatuses({ target }: BehindStanding): readonly Line[] {
   return target.lagging
     .filter(({ kind, instance, ancestors }) => ancestors.length > 0 && kind.effects?.get(instance.key)?.changesStatus)
     .map((member) => about(member, "its status changes, and this plan does not show what its parent makes of that"));
@@ -96,7 +99,7 @@ function findNewStatuses({ target }: Behind): readonly Line[] {
  * Names the `post-upgrade` hooks of a tree that will not run. Each runs only if its own instance is upgraded, and so
  * tests no change beside it.
  */
-function findSkippedHooks({ tree, target }: Behind, findPreview: FindPreview): readonly Line[] {
+function findSkippedHooks({ tree, target }: BehindStanding, findPreview: FindPreview): readonly Line[] {
   const running = target.lagging
     .flatMap((each) => findPreview(each)?.hooks ?? [])
     .map(({ ref }) => `${ref.kind}/${ref.name}`);

@@ -10,12 +10,12 @@ import type { Revision } from "../../definition/revision.ts";
 import { droppedRights, rightsOf } from "../../definition/rights.ts";
 import type { KindState } from "../../instances/cache/running-kind.ts";
 import { ifForbidden } from "../../instances/cluster/faults.ts";
-import { podRule } from "../../operations/pod-right.ts";
+import { podCreationRule } from "../../operations/pod-right.ts";
 import { readRevision, readStoredRevisions, revisionOf } from "../../operations/read-revisions.ts";
-import { nameOf } from "../../release/stored/links.ts";
+import { nameOfDefinition } from "../../release/stored/links.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { openKind } from "../open-kind.ts";
-import { describeNeeds, judgeDefinition, needsOfChildren } from "./judge-definition.ts";
+import { describeNeededRights, judgeDefinition, rightsNeededByChildren } from "./judge-definition.ts";
 
 interface Access {
   readonly client: KubeClient;
@@ -40,7 +40,7 @@ export async function previewRights(
   const losing = [...new Set(instances.map(codeOf))].filter(
     (name) => droppedRights(revisions.get(name)?.rights ?? present.spec, state.definition.spec).length > 0,
   );
-  if (losing.length === 0 && instances.every((each) => needsOfChildren(each, state).length === 0))
+  if (losing.length === 0 && instances.every((each) => rightsNeededByChildren(each, state).length === 0))
     return { refusals: [], warnings: [] };
 
   await using kind = await openKind(state, { ...access, watches: "instances" });
@@ -56,12 +56,12 @@ export async function previewRights(
     reads: "They take no edits until they have this revision. To avoid that, drop the entry in a later release.",
   };
   return {
-    refusals: describeNeeds(refused).map(
+    refusals: describeNeededRights(refused).map(
       ({ entry, setting, fact }) =>
         `${entry} must stay in \`${setting}\` while ${fact}. First publish code that no longer needs it, and drop it in a later release.`,
     ),
     warnings: [
-      ...describeNeeds(refused.length > 0 ? [] : tolerated).map(
+      ...describeNeededRights(refused.length > 0 ? [] : tolerated).map(
         ({ entry, setting, fact }) => `${entry} is dropped from \`${setting}\`, but ${fact}. ${consequences[setting]}`,
       ),
       ...(unknown.length === 0
@@ -80,12 +80,12 @@ export async function warnOfDroppedRules(
   { client, signal }: Access,
 ): Promise<readonly string[]> {
   const role = input.find(
-    ({ kind, metadata }) => kind === "ClusterRole" && metadata.name === `slipway:kind:${nameOf(definition)}`,
+    ({ kind, metadata }) => kind === "ClusterRole" && metadata.name === `slipway:kind:${nameOfDefinition(definition)}`,
   );
   if (role === undefined) return [];
   const live = await client.get(refOf(role), { signal }).catch(ifForbidden(() => undefined));
   // The right to dry-run pods comes and goes with the workloads, and no code needs it.
-  return gainedRights([role, { rules: [podRule] }], [{ rules: authorsRulesIn(live, definition.spec) }]).map(
+  return gainedRights([role, { rules: [podCreationRule] }], [{ rules: authorsRulesIn(live, definition.spec) }]).map(
     (right) =>
       `\`rules\` no longer lets it ${right}, which reaches all instances at once. If earlier code needs that right, drop it in a later release.`,
   );
@@ -93,7 +93,7 @@ export async function warnOfDroppedRules(
 
 /** A kind's revisions with their rights, by name. A user who may not list the stored ones gets only the present definition's. */
 async function readRevisions(present: KindDefinition, access: Access): Promise<ReadonlyMap<string, Revision>> {
-  const stored = await readStoredRevisions(nameOf(present), access).catch(ifForbidden(() => []));
+  const stored = await readStoredRevisions(nameOfDefinition(present), access).catch(ifForbidden(() => []));
   const all = [await revisionOf(present, present, stored), ...stored.flatMap((each) => readRevision(each) ?? [])];
   return new Map(all.map((each) => [each.name, { ...each, rights: each.rights ?? rightsOf(present.spec) }]));
 }

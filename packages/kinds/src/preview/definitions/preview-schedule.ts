@@ -2,23 +2,23 @@
 
 import { namespaces } from "@slipway/controller/kinds";
 import type { KubeClient, KubernetesObject } from "@slipway/objects";
-import { statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf } from "../../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind } from "../../definition/kind-definition.ts";
 import { releaseAnnotation } from "../../definition/publication.ts";
 import { hasSameCode } from "../../operations/follow-rollout.ts";
 import { readInstances, unlessUnreadable } from "../../operations/read-linked.ts";
-import { type Scheduled, schedule } from "../../release/decide/schedule.ts";
+import { type ScheduledRelease, schedule } from "../../release/decide/schedule.ts";
 import { Forest, lags } from "../../release/decide/trees.ts";
 import { type Kind, type KindFacts, kindsOf } from "../../release/stored/kind.ts";
-import { linkedWith, linkKinds, nameOf } from "../../release/stored/links.ts";
-import { lastCompleted } from "../../release/stored/revisions.ts";
-import { describeOrder } from "../../release/view/describe-order.ts";
-import { findUnprovable, type PlannedStage, planStages } from "../../release/view/forecast.ts";
+import { groupLinkedKinds, kindsLinkedWith, nameOfDefinition } from "../../release/stored/links.ts";
+import { lastCompletedRevision } from "../../release/stored/revisions.ts";
+import { describeKindOrder } from "../../release/view/describe-order.ts";
+import { findUnprovableStages, type PlannedStage, planStages } from "../../release/view/forecast.ts";
 import { resumeCommand } from "../../release/view/words.ts";
 import type { InstancePreview } from "../instances/preview.ts";
 import { describeProof } from "./preview-proof.ts";
 
-export interface Schedule {
+export interface PreviewedSchedule {
   readonly stages: readonly PlannedStage[];
   readonly notes: readonly string[];
 }
@@ -39,7 +39,7 @@ export interface ReleasePreview {
   /** The published definitions, in the order in which they reach a tree. */
   readonly ordered: readonly KindDefinition[];
   /** The schedule of each definition, unless its instances simply move in waves. */
-  readonly schedules: ReadonlyMap<KindDefinition, Schedule>;
+  readonly schedules: ReadonlyMap<KindDefinition, PreviewedSchedule>;
   /** What will verify the release, and what it leaves untried. */
   readonly proof?: readonly string[] | undefined;
   readonly notes: readonly string[];
@@ -52,19 +52,23 @@ export async function previewRelease(
   signal: AbortSignal,
 ): Promise<ReleasePreview> {
   const definitions = published.map(({ definition }) => definition);
-  const [ordered, schedules, notes]: [KindDefinition[], Map<KindDefinition, Schedule>, string[]] = [[], new Map(), []];
+  const [ordered, schedules, notes]: [KindDefinition[], Map<KindDefinition, PreviewedSchedule>, string[]] = [
+    [],
+    new Map(),
+    [],
+  ];
   if (published.every(({ preview }) => preview.moving.length === 0)) return { ordered: definitions, schedules, notes };
   const live = await readDefinitions(client, signal);
   const listed = await client.list(namespaces, { signal }).catch(unlessUnreadable);
   const byName = new Map(listed?.items.map(({ metadata }) => [metadata.name, metadata]));
   const previews = new Map(
     published.map(({ definition, preview }) => [
-      nameOf(definition),
+      nameOfDefinition(definition),
       new Map(preview.moving.map((each) => [each.instance, each])),
     ]),
   );
   const proof: string[] = [];
-  for (const linked of linkKinds(afterPublishing(live, definitions))) {
+  for (const linked of groupLinkedKinds(afterPublishing(live, definitions))) {
     const own = published.filter(({ definition }) => linked.includes(definition));
     if (own.every(({ preview }) => preview.moving.length === 0)) {
       ordered.push(...linked.filter((each) => definitions.includes(each)));
@@ -72,7 +76,7 @@ export async function previewRelease(
     }
     const kinds: KindFacts[] = [];
     for (const each of linked) {
-      const present = live.find((other) => nameOf(other) === nameOf(each));
+      const present = live.find((other) => nameOfDefinition(other) === nameOfDefinition(each));
       const { preview } = own.find(({ definition }) => definition === each) ?? {};
       kinds.push({ ...asPublished(each, present, preview), instances: await readInstances(present, client, signal) });
     }
@@ -81,17 +85,17 @@ export async function previewRelease(
       if (scheduled.release.activeKinds.some(({ name }) => previews.get(name)?.size))
         proof.push(...describeProof(scheduled, ({ kind, instance }) => previews.get(kind.name)?.get(instance.key)));
       for (const kind of scheduled.release.activeKinds) {
-        const { definition, preview } = own.find((each) => nameOf(each.definition) === kind.name) ?? {};
+        const { definition, preview } = own.find((each) => nameOfDefinition(each.definition) === kind.name) ?? {};
         const found = preview?.moving.length ? scheduleOf(kind, scheduled, listed !== undefined) : undefined;
         if (definition && found) schedules.set(definition, found);
       }
     }
-    const { snapshot } = (all[0] as Scheduled).release; // every kind is in a release
+    const { snapshot } = (all[0] as ScheduledRelease).release; // every kind is in a release
     const publishedAs = (kind: Kind): PreviewedDefinition | undefined =>
-      own.find(({ definition }) => nameOf(definition) === kind.name);
+      own.find(({ definition }) => nameOfDefinition(definition) === kind.name);
     const retiring = snapshot.kinds.filter((kind) => publishedAs(kind)?.preview.followsOuter);
     const moving = snapshot.kinds.filter((kind) => publishedAs(kind)?.preview.moving.length);
-    const order = describeOrder(snapshot, [...moving, ...retiring], retiring);
+    const order = describeKindOrder(snapshot, [...moving, ...retiring], retiring);
     ordered.push(...order.ordered.flatMap((kind) => publishedAs(kind)?.definition ?? []));
     notes.push(...order.notes);
   }
@@ -104,31 +108,31 @@ function asPublished(
   present: KindDefinition | undefined,
   preview?: PreviewedDefinition["preview"],
 ): Omit<KindFacts, "instances"> {
-  const revision = preview?.revision ?? statusOf(present).revision ?? "";
+  const revision = preview?.revision ?? definitionStatusOf(present).revision ?? "";
   const { [releaseAnnotation]: _, ...annotations } = (present ?? next).metadata.annotations ?? {};
   const metadata = { ...(present ?? next).metadata, annotations };
   const isSpared = ({ changes, hooks, waits, unrendered }: InstancePreview): boolean =>
     changes.length === 0 && (hooks ?? waits ?? unrendered) === undefined;
   return {
-    definition: { ...next, metadata, status: { ...statusOf(present), revision } } as KindDefinition, // the status is a copy
+    definition: { ...next, metadata, status: { ...definitionStatusOf(present), revision } } as KindDefinition, // the status is a copy
     effects: new Map(preview?.moving.map(({ instance, effects }) => [instance, effects])),
     unaffected: new Set(preview?.moving.filter(isSpared).map(({ instance }) => instance)),
   };
 }
 
-function scheduleOf(kind: Kind, scheduled: Scheduled, hasNamespaces: boolean): Schedule | undefined {
+function scheduleOf(kind: Kind, scheduled: ScheduledRelease, hasNamespaces: boolean): PreviewedSchedule | undefined {
   const paused = kind.state.paused === undefined ? [] : [`The rollout is paused. To go on: ${resumeCommand(kind)}`];
   if (!hasNamespaces)
     return {
       stages: [],
       notes: [...paused, "Stages and maintenance windows are not shown, because you may not list Namespaces."],
     };
-  const [stages, notes] = [planStages(kind, scheduled), [...paused, ...findUnprovable(kind, scheduled)]];
+  const [stages, notes] = [planStages(kind, scheduled), [...paused, ...findUnprovableStages(kind, scheduled)]];
   return stages.length + notes.length === 0 ? undefined : { stages, notes };
 }
 
 /** The keys of the instances that would move if a definition were published along with the `released` ones. */
-export async function findLagging(
+export async function findLaggingInstances(
   { definition, revision, instances }: Pick<KindFacts, "definition" | "instances"> & { readonly revision: string },
   released: readonly KindDefinition[],
   live: readonly KubernetesObject[],
@@ -138,10 +142,10 @@ export async function findLagging(
   if (instances.every((each) => each.revision === revision)) return [];
   const present = live as readonly KindDefinition[]; // by their CRD
   const facts: KindFacts[] = [];
-  for (const each of linkedWith(definition, afterPublishing(present, released))) {
-    const stored = present.find((other) => nameOf(other) === nameOf(each));
+  for (const each of kindsLinkedWith(definition, afterPublishing(present, released))) {
+    const stored = present.find((other) => nameOfDefinition(other) === nameOfDefinition(each));
     if (each === definition) {
-      const stable = (stored && lastCompleted(stored)) ?? "";
+      const stable = (stored && lastCompletedRevision(stored)) ?? "";
       facts.push({ ...asPublished(each, stored, { revision, moving: [] }), stable, instances });
       continue;
     }
@@ -153,7 +157,7 @@ export async function findLagging(
     });
   }
   const kinds = kindsOf(facts);
-  const own = kinds.find(({ name }) => name === nameOf(definition)) as Kind; // it is among the linked kinds
+  const own = kinds.find(({ name }) => name === nameOfDefinition(definition)) as Kind; // it is among the linked kinds
   return new Forest(kinds).membersOf(own).flatMap((each) => (lags(each) ? each.instance.key : []));
 }
 
@@ -165,5 +169,5 @@ function afterPublishing(
   live: readonly KindDefinition[],
   released: readonly KindDefinition[],
 ): readonly KindDefinition[] {
-  return [...new Map([...live, ...released].map((each) => [nameOf(each), each])).values()];
+  return [...new Map([...live, ...released].map((each) => [nameOfDefinition(each), each])).values()];
 }

@@ -46,7 +46,7 @@ export function withUnpublishedSchemas(client: KubeClient, released: readonly Ki
 }
 
 /** The instances of an inner kind as the rollouts of outer kinds would leave them. Changes within lists are left out. */
-export function afterChanges(
+export function instancesAfterOuterChanges(
   instances: readonly KubernetesObject[],
   outer: readonly InstancePreview[],
 ): readonly KubernetesObject[] {

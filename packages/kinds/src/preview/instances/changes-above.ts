@@ -2,7 +2,7 @@
 import { formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { keyOf } from "@slipway/objects/facts";
 import type { SecretValues } from "@slipway/objects/secrets";
-import { type Asker, type Cause, isByCode } from "../../instances/cause/pass-cause.ts";
+import { type ChangeAsker, isByCode, type PassCause } from "../../instances/cause/pass-cause.ts";
 import type { PassPlan } from "../../instances/plan/plan-pass.ts";
 
 /** The kinds of the objects that decide what a server admits. */
@@ -10,7 +10,7 @@ const rules =
   /^(?:ResourceQuota|LimitRange|Namespace|ServiceAccount|\w+Class|CustomResourceDefinition|(?:Cluster)?Role(?:Binding)?)$|Admission|Webhook/;
 
 interface Inherited {
-  readonly asker: Asker;
+  readonly asker: ChangeAsker;
   /** The secret values of the outer renders, which an inner child may have too. */
   readonly secrets: SecretValues;
   /** Whether `secrets` has all that the live children above may hold. */
@@ -18,8 +18,8 @@ interface Inherited {
 }
 
 /** What the preview of a nested instance takes from those above it, and whether a failure of it may be due to their changes. */
-export class ChangesAbove implements Inherited {
-  readonly asker: Asker;
+export class AncestorChanges implements Inherited {
+  readonly asker: ChangeAsker;
   readonly secrets: SecretValues;
   readonly knowsSecrets: boolean;
   readonly depth: number;
@@ -31,7 +31,7 @@ export class ChangesAbove implements Inherited {
   constructor(
     { changes, dropped }: Pick<PassPlan, "changes" | "dropped">,
     { asker, secrets, knowsSecrets }: Inherited,
-    outer: ChangesAbove | undefined,
+    outer: AncestorChanges | undefined,
   ) {
     const written = changes.flatMap(({ action, target }) => (action === "unchanged" ? [] : target.ref));
     const gone = dropped.map(({ ref }) => ref);
@@ -44,7 +44,7 @@ export class ChangesAbove implements Inherited {
   }
 
   /** The undo or rollback above that asks for a nested instance's change. By itself, that instance would take it for new code. */
-  askerBelow(cause: Cause): Asker | undefined {
+  askerBelow(cause: PassCause): ChangeAsker | undefined {
     return isByCode(cause) && (this.asker === "undo" || this.asker === "rollback") ? this.asker : undefined;
   }
 

@@ -2,14 +2,14 @@ import { classesOf, noteAbsentClasses, type Reader } from "@slipway/deploy/engin
 import type { KubernetesObject } from "@slipway/objects";
 import type { PassContext } from "../../instances/context.ts";
 import type { PassPlan } from "../../instances/plan/plan-pass.ts";
-import type { ChangesAbove } from "./changes-above.ts";
+import type { AncestorChanges } from "./changes-above.ts";
 import type { PlannedConsequence } from "./describe-plan.ts";
 
 /** Finds the classes that a render begins to name, and that do not exist. */
-export async function checkClasses(
+export async function findMissingClasses(
   { targets, hooks, live }: PassPlan,
   { kind, reader, secrets, signal }: PassContext,
-  above: ChangesAbove | undefined,
+  above: AncestorChanges | undefined,
 ): Promise<readonly PlannedConsequence[]> {
   // The controller's own check shows no warnings, and has no right to list classes.
   if (kind.options.watches === undefined) return [];

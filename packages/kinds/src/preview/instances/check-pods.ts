@@ -3,10 +3,10 @@ import type { Change } from "@slipway/deploy";
 import { explain } from "@slipway/deploy/engine";
 import { formatReference, type KubernetesObject } from "@slipway/objects";
 import { hasStatusCode, keptPodsOf, rollsOut } from "@slipway/objects/facts";
-import { faultOf } from "../../instances/cluster/faults.ts";
+import { transientFaultOf } from "../../instances/cluster/faults.ts";
 import type { PassContext } from "../../instances/context.ts";
 import type { HookPreview } from "../../instances/hooks/plan-hooks.ts";
-import { changesTemplate, isNewRefusal, preparePodDryRun } from "../../instances/plan/dry-run-pod.ts";
+import { changesPodTemplate, isNewPodRefusal, preparePodDryRun } from "../../instances/plan/dry-run-pod.ts";
 import type { PassPlan } from "../../instances/plan/plan-pass.ts";
 
 /** The result of a pod's dry run. Neither field is present if the pod is admitted. */
@@ -30,7 +30,7 @@ export async function checkPods(
   const hooks = plan.hooks.flatMap((target): Change[] =>
     due.some(({ ref }) => ref === target.ref) ? [{ action: "create", target }] : [],
   );
-  for (const change of [...plan.changes, ...hooks].filter(changesTemplate)) {
+  for (const change of [...plan.changes, ...hooks].filter(changesPodTemplate)) {
     const { ref, body } = change.target;
     const name = formatReference(ref);
     const { refusal, unchecked } = await checkTemplate(change, plan, context);
@@ -47,7 +47,7 @@ async function checkTemplate({ target }: Change, plan: PassPlan, context: PassCo
   const { pod, live, mayLift } = preparePodDryRun(target, plan);
   const { refusal, unchecked } = await dryRun(pod, context);
   if (refusal === undefined) return { unchecked };
-  if (!isNewRefusal(refusal, live && (await dryRun(live, context)).refusal)) return {};
+  if (!isNewPodRefusal(refusal, live && (await dryRun(live, context)).refusal)) return {};
   return mayLift(refusal) ? { unchecked: `the revision may itself lift this refusal: ${refusal}` } : { refusal };
 }
 
@@ -56,7 +56,7 @@ async function dryRun(pod: KubernetesObject, { client, parent, signal }: PassCon
     await client.create(pod, { dryRun: true, fieldManager: parent.fieldManager, signal });
     return {};
   } catch (error) {
-    const [fault, message] = [faultOf(error), explain(error).replace(/^pods "[^"]*" is forbidden: /, "")];
+    const [fault, message] = [transientFaultOf(error), explain(error).replace(/^pods "[^"]*" is forbidden: /, "")];
     // A quota and a taken name are the last things that the server checks.
     if (fault === "quota" || (fault === "outage" && hasStatusCode(error, 409))) return {};
     if (fault === "authorization") return { unchecked: "a dry run needs the right to create pods" };

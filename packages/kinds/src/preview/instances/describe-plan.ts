@@ -6,16 +6,16 @@ import { type Difference, formatObjectKey, MASK, type ObjectRef } from "@slipway
 import { refOf } from "@slipway/objects/cluster";
 import { isVerification, offeredActionsOf, rollsOut } from "@slipway/objects/facts";
 import type { SecretValues } from "@slipway/objects/secrets";
-import type { Cost } from "../../instances/consequences/verdicts.ts";
+import type { JudgedConsequence } from "../../instances/consequences/verdicts.ts";
 import type { PassContext } from "../../instances/context.ts";
 import { declareHooks } from "../../instances/hooks/declare-hooks.ts";
 import type { HookPreview } from "../../instances/hooks/plan-hooks.ts";
 import type { PassPlan } from "../../instances/plan/plan-pass.ts";
-import { actionsIn } from "../../instances/render/action-marks.ts";
-import { isProvisional, listsAllChildren } from "../../instances/render/extent.ts";
+import { actionNamesIn } from "../../instances/render/action-marks.ts";
+import { isProvisionalRender, listsAllChildren } from "../../instances/render/extent.ts";
 import { recordedChildren } from "../../record/children.ts";
 import { declaredHooksOf } from "../../record/declared-hooks.ts";
-import { keyOfEntry } from "../../render/secret-keys.ts";
+import { keyOfSecretEntry } from "../../render/secret-keys.ts";
 
 export interface ChildChange {
   /**
@@ -46,8 +46,12 @@ export interface PlannedConsequence {
  * @param knowsSecrets whether the context's `secrets` has all that the live children may hold. If not, no live value is
  *   shown.
  */
-export function describeChildren(plan: PassPlan, context: PassContext, knowsSecrets: boolean): readonly ChildChange[] {
-  const has = (reason: Cost["reason"], ref: ObjectRef): boolean =>
+export function describeChildChanges(
+  plan: PassPlan,
+  context: PassContext,
+  knowsSecrets: boolean,
+): readonly ChildChange[] {
+  const has = (reason: JudgedConsequence["reason"], ref: ObjectRef): boolean =>
     plan.costs.some((each) => each.reason === reason && each.ref === ref);
   const due = plan.dropped.filter(({ prune }) => prune !== "AfterNextChange");
   const other = (action: "delete" | "keep", ref: ObjectRef): ChildChange => ({
@@ -66,8 +70,8 @@ export function describeChildren(plan: PassPlan, context: PassContext, knowsSecr
   ];
 }
 
-export function describeCosts(
-  costs: readonly Cost[],
+export function describeJudgedConsequences(
+  costs: readonly JudgedConsequence[],
   changes: readonly ChildChange[],
   secrets: SecretValues,
 ): readonly PlannedConsequence[] {
@@ -86,7 +90,7 @@ export function describeCosts(
   return [...costs.map(describeCost), ...others].map((each) => ({ ...each, text: secrets.mask(each.text) }));
 }
 
-function describeCost(cost: Cost): PlannedConsequence {
+function describeCost(cost: JudgedConsequence): PlannedConsequence {
   const [{ topic, text }, { reason, ref, verdict }] = [describeConsequence(cost), cost];
   if (cost.reason === "ClaimsScaledAway" && verdict === "withheld")
     return {
@@ -113,7 +117,7 @@ export function maskNames(
 /** The keys of `secret()` that get new values. A renamed key gets a new password, which the masked change of a Secret would not show. */
 function newValues({ parent, rendered }: PassContext): readonly ChildChange[] {
   const differences = Object.keys(rendered.generated)
-    .map(keyOfEntry)
+    .map(keyOfSecretEntry)
     .map((path): Difference => ({ change: "added", path, after: MASK }));
   return differences.length === 0
     ? []
@@ -125,7 +129,7 @@ function leftBehind(
   { changes, dropped, hooks, live }: PassPlan,
   { parent, rendered }: PassContext,
 ): readonly ObjectRef[] {
-  if (isProvisional(rendered)) return [];
+  if (isProvisionalRender(rendered)) return [];
   const handled = new Set(
     [...changes.map(({ target }) => target), ...dropped, ...hooks].map(({ ref }) => formatObjectKey(ref)),
   );
@@ -163,7 +167,7 @@ function withoutLiveValue(difference: Difference): Difference {
 export function describeActionChanges({ parent, rendered }: PassContext): readonly string[] {
   if (!listsAllChildren(rendered)) return [];
   const before = offeredActionsOf(parent.object);
-  const after = actionsIn(rendered.actionMarks);
+  const after = actionNamesIn(rendered.actionMarks);
   return [
     ...after
       .filter((name) => !before.includes(name) && !isVerification(name))

@@ -5,13 +5,13 @@ import { jsonEquals, type KubernetesObject, numberAt, objectAt } from "@slipway/
 import { rollsOut } from "@slipway/objects/facts";
 import { hashOf } from "../../definition/hash.ts";
 import type { PassContext } from "../../instances/context.ts";
-import { formsOfVerifications } from "../../instances/hooks/declare-hooks.ts";
+import { hashesOfVerifications } from "../../instances/hooks/declare-hooks.ts";
 import type { HookPreview } from "../../instances/hooks/plan-hooks.ts";
 import type { PassPlan } from "../../instances/plan/plan-pass.ts";
 import { listsAllChildren } from "../../instances/render/extent.ts";
 import { verificationsOf } from "../../record/verifications.ts";
-import { authorsFieldsOf } from "../../release/decide/revision-change.ts";
-import type { Effects } from "../../release/stored/kind.ts";
+import { authorStatusFieldsOf } from "../../release/decide/revision-change.ts";
+import type { InstanceEffects } from "../../release/stored/kind.ts";
 
 interface Field {
   readonly target: Pick<Target, "ref"> & Partial<Pick<Target, "construct">>;
@@ -23,12 +23,12 @@ interface Field {
  * What the scheduler needs to know about a revision's changes to one instance.
  * @param nested the effects on the nested instances whose specs the plan writes
  */
-export function findEffects(
+export function findInstanceEffects(
   plan: PassPlan,
   hooks: readonly HookPreview[],
-  nested: readonly Effects[],
+  nested: readonly InstanceEffects[],
   { parent: { object: instance }, rendered, secrets }: PassContext,
-): Effects {
+): InstanceEffects {
   const fields: readonly Field[] = [
     ...plan.changes.flatMap((change) => fieldsOf(change, plan.live.get(change.target.key))),
     ...plan.dropped.flatMap(({ ref, prune }) =>
@@ -48,7 +48,7 @@ export function findEffects(
     ].map((text) => hashOf(instance.kind, text).slice(0, 8));
   const [idle, tried] = [fields.filter(({ isIdle }) => isIdle), fields.filter(({ isIdle }) => !isIdle)];
   const present = verificationsOf(instance);
-  const verifications = Array.from(formsOfVerifications(rendered.actionMarks), ([name, form]) => ({
+  const verifications = Array.from(hashesOfVerifications(rendered.actionMarks), ([name, form]) => ({
     name,
     isChanged: !present.some((each) => each.name === name && each.form === form),
   }));
@@ -59,7 +59,7 @@ export function findEffects(
       ...nested.flatMap((each) => each.idle),
     ],
     changesStatus:
-      listsAllChildren(rendered) && !jsonEquals(rendered.status, authorsFieldsOf(objectAt(instance, "status"))),
+      listsAllChildren(rendered) && !jsonEquals(rendered.status, authorStatusFieldsOf(objectAt(instance, "status"))),
     verifications: listsAllChildren(rendered) ? verifications : undefined,
   };
 }

@@ -4,28 +4,28 @@ import { conditionOf, type KubernetesObject } from "@slipway/objects";
 import { formatKey } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import type { RunningKind } from "../../instances/cache/running-kind.ts";
-import { askerOf } from "../../instances/cause/pass-cause.ts";
-import { faultOf } from "../../instances/cluster/faults.ts";
-import { type PassContext, renderContext } from "../../instances/context.ts";
+import { changeAskerOf } from "../../instances/cause/pass-cause.ts";
+import { transientFaultOf } from "../../instances/cluster/faults.ts";
+import { type PassContext, renderOutsidePass } from "../../instances/context.ts";
 import { findInvalidHooks, type HookPreview, previewHooks } from "../../instances/hooks/plan-hooks.ts";
 import { type PassPlan, planPass } from "../../instances/plan/plan-pass.ts";
 import { type RenderRequest, renderRequestFor } from "../../instances/render/render-request.ts";
 import { findingOfRefusal } from "../../instances/status/refusals.ts";
-import { isMarkedFor } from "../../record/adoption-marks.ts";
-import { describeValue, uniqueValuesOf } from "../../record/unique-values.ts";
+import { isMarkedForAdoption } from "../../record/adoption-marks.ts";
+import { describeUniqueValue, uniqueValuesOf } from "../../record/unique-values.ts";
 import { rolloutInstanceOf } from "../../release/stored/instance.ts";
-import { ChangesAbove } from "./changes-above.ts";
-import { checkClasses } from "./check-classes.ts";
+import { AncestorChanges } from "./changes-above.ts";
+import { findMissingClasses } from "./check-classes.ts";
 import { checkPods } from "./check-pods.ts";
 import {
   describeActionChanges,
-  describeChildren,
-  describeCosts,
+  describeChildChanges,
+  describeJudgedConsequences,
   describeUnrunHooks,
   maskNames,
   type PlannedConsequence,
 } from "./describe-plan.ts";
-import { findEffects } from "./find-effects.ts";
+import { findInstanceEffects } from "./find-effects.ts";
 import { findResourceRequests } from "./find-resource-requests.ts";
 import { findNewHookNames } from "./new-hook-names.ts";
 import type { InstancePreview, InstancePreviewOptions, PreviewAttempt, PreviewFailure } from "./preview.ts";
@@ -49,7 +49,7 @@ export async function previewInstance(
   const result = await preview(request, kind, previewOptions).catch((error: unknown): PreviewFailure => {
     kind.options.signal.throwIfAborted();
     const message = error instanceof Error ? error.message : String(error);
-    return { reason: "ApplyFailed", message, fault: faultOf(error) };
+    return { reason: "ApplyFailed", message, fault: transientFaultOf(error) };
   });
   if ("changes" in result) return result;
   const { reason, message, fault, consequences = [] } = result;
@@ -66,14 +66,15 @@ async function preview(
 ): Promise<PreviewAttempt | PreviewFailure> {
   const { parent, secrets } = request;
   const instance = formatKey(parent.object.metadata);
-  const rendering = await renderContext(request, kind, { reader });
+  const rendering = await renderOutsidePass(request, kind, { reader });
   if ("state" in rendering)
     return rendering.state === "stalled"
       ? rendering
       : { instance, changes: [], waits: secrets.mask(rendering.message) };
-  const asker = above?.askerBelow(rendering.cause) ?? askerOf(rendering.cause);
+  const asker = above?.askerBelow(rendering.cause) ?? changeAskerOf(rendering.cause);
   const context = { ...rendering, onRead: undefined, preview: { asker } };
-  const mayAdopt = (live: KubernetesObject): boolean => isMarkedFor(live, parent) || above?.handsDown(live) === true;
+  const mayAdopt = (live: KubernetesObject): boolean =>
+    isMarkedForAdoption(live, parent) || above?.handsDown(live) === true;
   const plan = await planPass({ ...context, checksCreations: true, mayAdopt });
   const running = {
     ...request,
@@ -83,8 +84,8 @@ async function preview(
   };
   const isSame = plan.changes.every(({ action }) => action === "unchanged");
   const knowsSecrets = above?.knowsSecrets !== false && (isSame || (await addRunningSecrets(running)));
-  const own = plan.refusal ? [] : describeChildren(plan, context, knowsSecrets);
-  const consequences = describeCosts(plan.costs, own, secrets);
+  const own = plan.refusal ? [] : describeChildChanges(plan, context, knowsSecrets);
+  const consequences = describeJudgedConsequences(plan.costs, own, secrets);
   const hooks = plan.refusal || plan.problems.length > 0 ? [] : previewHooks(plan, context);
   const checked = await check(plan, hooks, context);
   if ("reason" in checked) {
@@ -92,14 +93,16 @@ async function preview(
     return { ...checked, consequences };
   }
 
-  const below = new ChangesAbove(plan, { asker, secrets, knowsSecrets }, above);
+  const below = new AncestorChanges(plan, { asker, secrets, knowsSecrets }, above);
   const nested = await previewNested(plan, context, { findNested, above: below, preview: previewInstance });
   if (nested.failure) return { ...nested.failure, consequences: [...consequences, ...nested.consequences] };
   // The rows of a plan show each image themselves.
   const isRisk = ({ topic, reason }: PlannedConsequence): boolean =>
     (topic === "Data" || topic === "Interruptions") && reason !== "ImageChanged";
-  const absent = await checkClasses(plan, context, above);
-  const risks = [...describeCosts(plan.costs, [], secrets), ...absent].filter(isRisk).map(({ text }) => text);
+  const absent = await findMissingClasses(plan, context, above);
+  const risks = [...describeJudgedConsequences(plan.costs, [], secrets), ...absent]
+    .filter(isRisk)
+    .map(({ text }) => text);
   const warnings = [
     ...[...checked.warnings, ...risks, ...notesOf(plan)].map((each) => secrets.mask(each)),
     ...nested.warnings,
@@ -118,11 +121,11 @@ async function preview(
     ...(requests.length > 0 && { requests }),
     ...(maskedNames.length > 0 && { maskedNames }),
     ...(unrun.length > 0 && { unrun }),
-    ...(isRevision && { effects: findEffects(plan, hooks, nested.onEach, context) }),
+    ...(isRevision && { effects: findInstanceEffects(plan, hooks, nested.onEach, context) }),
     ...(actions.length > 0 && { actions }),
     values: plan.requests.map(({ value, availability, predatesMark, live }) => ({
       value,
-      description: secrets.mask(describeValue(value)),
+      description: secrets.mask(describeUniqueValue(value)),
       isNew: isReady && availability === "free" && !predatesMark && !(live && uniqueValuesOf(live).includes(value)),
       isDuplicate: availability === "duplicate",
     })),

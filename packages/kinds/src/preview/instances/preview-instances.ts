@@ -1,13 +1,13 @@
 import { mapBounded, type Reader } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import { untilAborted } from "@slipway/objects/cluster";
-import { instanceLabel, secretLabel } from "../../definition/names.ts";
+import { generatedSecretLabel, instanceLabel } from "../../definition/names.ts";
 import type { Revision } from "../../definition/revision.ts";
 import type { RunningKind } from "../../instances/cache/running-kind.ts";
-import { parentOf } from "../../record/parent.ts";
+import { instanceAsParent } from "../../record/parent.ts";
 import { hasUnseenEdit, rolloutInstanceOf } from "../../release/stored/instance.ts";
 import { withNameClashes } from "./name-clashes.ts";
-import type { FindNested, InstancePreview, PreviewAttempt } from "./preview.ts";
+import type { FindNestedKind, InstancePreview, PreviewAttempt } from "./preview.ts";
 import { previewInstance } from "./preview-instance.ts";
 import type { AddRunningSecrets } from "./running-secrets.ts";
 import { withValueClashes } from "./value-clashes.ts";
@@ -18,7 +18,7 @@ interface PreviewOptions {
   readonly presentRevision: (instance: KubernetesObject) => Revision | undefined;
   /** Finds the running code's secrets, which must be masked wherever differences are shown. */
   readonly addRunningSecrets?: AddRunningSecrets | undefined;
-  readonly findNested: FindNested;
+  readonly findNested: FindNestedKind;
   /** How long faults are retried, in milliseconds. */
   readonly patienceMs: Readonly<Record<"outage" | "authorization", number>>;
   /** Ends the work early, with an incomplete result. @default never */
@@ -90,10 +90,12 @@ export async function forEachInstance(
   if (kind.options.watches === undefined) return void (await mapBounded(keys, concurrency, work));
   for (let start = 0; start < keys.length; start += pageSize) {
     const page = keys.slice(start, start + pageSize);
-    const parents = page.flatMap((key) => kind.instances.get(key) ?? []).map((each) => parentOf(each, kind.name));
+    const parents = page
+      .flatMap((key) => kind.instances.get(key) ?? [])
+      .map((each) => instanceAsParent(each, kind.name));
     const objects = parents.length === 0 ? [] : await kind.listObjectsOf(parents);
     const idOf = ({ metadata: { labels = {} } }: KubernetesObject): string | undefined =>
-      labels[instanceLabel] ?? labels[secretLabel];
+      labels[instanceLabel] ?? labels[generatedSecretLabel];
     const assumed = parents.map((parent) =>
       kind.children.assume(
         parent,

@@ -8,17 +8,17 @@ import type { Revision } from "../../definition/revision.ts";
 import type { RunningKind } from "../../instances/cache/running-kind.ts";
 import { causeOfChild } from "../../instances/cause/child-cause.ts";
 import { markBeforeEdit } from "../../instances/cause/pass-cause.ts";
-import { faultOf } from "../../instances/cluster/faults.ts";
+import { transientFaultOf } from "../../instances/cluster/faults.ts";
 import type { PassContext } from "../../instances/context.ts";
 import type { HookPreview } from "../../instances/hooks/plan-hooks.ts";
 import type { PassPlan } from "../../instances/plan/plan-pass.ts";
 import { describeDataHolders } from "../../operations/data-holders.ts";
-import { parentOf } from "../../record/parent.ts";
-import { isPaused, rolloutInstanceOf } from "../../release/stored/instance.ts";
-import type { Effects } from "../../release/stored/kind.ts";
-import type { ChangesAbove } from "./changes-above.ts";
+import { instanceAsParent } from "../../record/parent.ts";
+import { isInstancePaused, rolloutInstanceOf } from "../../release/stored/instance.ts";
+import type { InstanceEffects } from "../../release/stored/kind.ts";
+import type { AncestorChanges } from "./changes-above.ts";
 import type { ChildChange, PlannedConsequence } from "./describe-plan.ts";
-import type { FindNested, InstancePreviewOptions, PreviewAttempt, PreviewFailure } from "./preview.ts";
+import type { FindNestedKind, InstancePreviewOptions, PreviewAttempt, PreviewFailure } from "./preview.ts";
 
 interface NestedEffects {
   readonly changes: ChildChange[];
@@ -27,14 +27,14 @@ interface NestedEffects {
   readonly warnings: string[];
   readonly unrun: string[];
   readonly requests: RequestChange[];
-  readonly onEach: Effects[];
+  readonly onEach: InstanceEffects[];
   /** The failure of the first nested instance which is sure to stall. */
   failure?: PreviewFailure | undefined;
 }
 
 interface NestedOptions {
-  readonly findNested: FindNested | undefined;
-  readonly above: ChangesAbove;
+  readonly findNested: FindNestedKind | undefined;
+  readonly above: AncestorChanges;
   readonly preview: (
     instance: KubernetesObject,
     revision: Revision,
@@ -67,7 +67,7 @@ export async function previewNested(
     const { ref, key } = change.target;
     const [name, live] = [context.secrets.mask(shortName(ref)), plan.live.get(key)];
     const found = await previewOne(change, live, context, { ...options, findNested }).catch((error: unknown) => {
-      if (context.signal.aborted || faultOf(error) === "outage") throw error;
+      if (context.signal.aborted || transientFaultOf(error) === "outage") throw error;
       return live === undefined || !isInstance(live)
         ? undefined
         : String(error instanceof Error ? error.message : error);
@@ -94,7 +94,7 @@ async function previewOne(
   change: Change,
   live: KubernetesObject | undefined,
   context: PassContext,
-  { findNested, above, preview }: NestedOptions & { readonly findNested: FindNested },
+  { findNested, above, preview }: NestedOptions & { readonly findNested: FindNestedKind },
 ): Promise<Found | string | undefined> {
   const opened = await findNested(change.target.ref);
   if (opened === undefined) return undefined;
@@ -111,7 +111,7 @@ async function previewOne(
     addRunningSecrets: live && addRunningSecrets,
   });
   if (found.fault === "authorization") return found.failure?.message;
-  let isCertain = live !== undefined && !isPaused(next) && !above.mayPass && found.failure?.isNew === true;
+  let isCertain = live !== undefined && !isInstancePaused(next) && !above.mayPass && found.failure?.isNew === true;
   // A status may lag behind, so the present spec shows whether a failure is new.
   if (isCertain && live !== undefined && !rolloutInstanceOf(live).isReady)
     isCertain =
@@ -121,7 +121,7 @@ async function previewOne(
 
 /** Lists one instance's children into the cache until the result is disposed, unless the kind's children are watched. */
 export async function loadChildren(instance: KubernetesObject, kind: RunningKind): Promise<Disposable | undefined> {
-  const parent = parentOf(instance, kind.name);
+  const parent = instanceAsParent(instance, kind.name);
   return kind.options.watches === undefined
     ? undefined
     : kind.children.assume(parent, await kind.listObjectsOf([parent]));
@@ -136,11 +136,11 @@ async function editedInstance(
 ): Promise<KubernetesObject> {
   const { body, force } = "body" in change ? change : { body: change.target.body, force: false };
   const next = await client.apply(body, { fieldManager: parent.fieldManager, dryRun: true, force, signal });
-  return live === undefined ? next : asEdited(next, live, change, isTenants);
+  return live === undefined ? next : asEditedInstance(next, live, change, isTenants);
 }
 
 /** Marks the edit as the instance's controller will find it. */
-export function asEdited(
+export function asEditedInstance(
   next: KubernetesObject,
   live: KubernetesObject,
   change: Change,

@@ -5,9 +5,9 @@ import { refOf } from "@slipway/objects/cluster";
 import { keyOf } from "@slipway/objects/facts";
 import { SecretValues } from "@slipway/objects/secrets";
 import { recordedChildren } from "../../record/children.ts";
-import { ChangesAbove } from "./changes-above.ts";
+import { AncestorChanges } from "./changes-above.ts";
 import type { ChildChange } from "./describe-plan.ts";
-import type { FindNested, PreviewAttempt } from "./preview.ts";
+import type { FindNestedKind, PreviewAttempt } from "./preview.ts";
 import { previewInstance } from "./preview-instance.ts";
 import { loadChildren } from "./preview-nested.ts";
 
@@ -22,10 +22,10 @@ export interface ReturnPreview extends PreviewAttempt {
  */
 export async function previewReturn(
   returning: readonly KubernetesObject[],
-  findNested: FindNested,
+  findNested: FindNestedKind,
   reader: Reader,
 ): Promise<readonly ReturnPreview[]> {
-  const preview = async (instance: KubernetesObject, above?: ChangesAbove): Promise<ReturnPreview> => {
+  const preview = async (instance: KubernetesObject, above?: AncestorChanges): Promise<ReturnPreview> => {
     const opened = await findNested(refOf(instance));
     const revision = await opened?.revisionFor(instance);
     if (opened === undefined || revision === undefined)
@@ -53,7 +53,7 @@ export async function previewReturn(
   // Earlier code may need what the others bring back, or a name that they give up.
   for (const [instance, { failure, ...found }] of changes.length === 0 ? [] : previews) {
     if (failure === undefined) continue;
-    const others = new ChangesAbove(
+    const others = new AncestorChanges(
       { changes: [], dropped: [] },
       { asker: "undo", secrets: new SecretValues(), knowsSecrets: false },
       undefined,

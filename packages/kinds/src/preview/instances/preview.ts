@@ -4,11 +4,11 @@ import type { Reader, RequestChange } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectRef } from "@slipway/objects";
 import type { Revision } from "../../definition/revision.ts";
 import type { RunningKind } from "../../instances/cache/running-kind.ts";
-import type { Fault } from "../../instances/cluster/faults.ts";
+import type { TransientFault } from "../../instances/cluster/faults.ts";
 import type { HookPreview } from "../../instances/hooks/plan-hooks.ts";
 import type { RenderRequest } from "../../instances/render/render-request.ts";
-import type { Effects } from "../../release/stored/kind.ts";
-import type { ChangesAbove } from "./changes-above.ts";
+import type { InstanceEffects } from "../../release/stored/kind.ts";
+import type { AncestorChanges } from "./changes-above.ts";
 import type { ChildChange, PlannedConsequence } from "./describe-plan.ts";
 import type { AddRunningSecrets } from "./running-secrets.ts";
 
@@ -41,7 +41,7 @@ export interface InstancePreview {
   /** A sentence for each hook and action that would change without running. @default none */
   readonly unrun?: readonly string[] | undefined;
   /** What the scheduler needs to know about a revision. It is absent for an edit, and if the preview has failed. */
-  readonly effects?: Effects | undefined;
+  readonly effects?: InstanceEffects | undefined;
   /** The changes to the instance's children. It is empty if they stay as they are. */
   readonly changes: readonly ChildChange[];
 }
@@ -52,7 +52,7 @@ export interface PreviewAttempt extends InstancePreview {
   readonly newHooks?: readonly ObjectRef[] | undefined;
   /** The unique values that the instance would ask for. @default none */
   readonly values?: readonly UniqueValue[] | undefined;
-  readonly fault?: Fault | undefined;
+  readonly fault?: TransientFault | undefined;
 }
 
 interface UniqueValue {
@@ -67,7 +67,7 @@ interface UniqueValue {
 export interface PreviewFailure extends Pick<InstancePreview, "consequences"> {
   readonly reason: string;
   readonly message: string;
-  readonly fault?: Fault | undefined;
+  readonly fault?: TransientFault | undefined;
   /** Whether the change brings the failure. @default true, unless the instance is stalled for that reason already */
   readonly isNew?: boolean | undefined;
 }
@@ -77,11 +77,11 @@ export interface InstancePreviewOptions {
   /** Finds the running code's secrets, which must be masked wherever differences are shown. */
   readonly addRunningSecrets?: AddRunningSecrets | undefined;
   /** Opens the kind of a nested instance. @default nested instances are not previewed */
-  readonly findNested?: FindNested | undefined;
+  readonly findNested?: FindNestedKind | undefined;
   /** The instance as the cluster has it, if the previewed one is edited. @default it is not edited */
   readonly stored?: KubernetesObject | undefined;
   /** What the instances above this one are about to change. @default it is the outermost instance of the preview */
-  readonly above?: ChangesAbove | undefined;
+  readonly above?: AncestorChanges | undefined;
   /** Hears what the outermost render looks up. */
   readonly onRead?: RenderRequest["onRead"];
 }
@@ -95,4 +95,4 @@ export interface OpenedKind {
 }
 
 /** Opens the kind of a nested instance. Resolves to `undefined` for any other object, and rejects if the kind cannot be read. */
-export type FindNested = (ref: ObjectRef) => Promise<OpenedKind | undefined>;
+export type FindNestedKind = (ref: ObjectRef) => Promise<OpenedKind | undefined>;

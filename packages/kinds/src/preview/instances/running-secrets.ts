@@ -8,7 +8,7 @@ import { collectSecrets } from "../../instances/render/render-instance.ts";
 import type { RenderRequest } from "../../instances/render/render-request.ts";
 import { readRevision } from "../../operations/read-revisions.ts";
 import { rolloutInstanceOf } from "../../release/stored/instance.ts";
-import { lastCompleted } from "../../release/stored/revisions.ts";
+import { lastCompletedRevision } from "../../release/stored/revisions.ts";
 import { RenderFailure } from "../../render/render-failure.ts";
 
 /** Adds the secret values that an instance's running code reads to the request's. Resolves to whether it has found all. */
@@ -19,7 +19,7 @@ export type AddRunningSecrets = (request: RenderRequest) => Promise<boolean>;
  * @param published the definition that the cluster has
  * @param latest the revision of its code
  */
-export function runningSecrets(published: KindDefinition, latest: Revision, kind: RunningKind): AddRunningSecrets {
+export function runningSecretsAdder(published: KindDefinition, latest: Revision, kind: RunningKind): AddRunningSecrets {
   const { client, signal } = kind.options;
   const { reads = [], fixedReads } = published.spec;
   const readsSecrets = [...reads, ...(fixedReads ?? []).map(({ resource }) => resource)].includes("secrets");
@@ -55,6 +55,8 @@ export function runningSecrets(published: KindDefinition, latest: Revision, kind
  */
 function revisionsOfChildren(instance: KubernetesObject, published: KindDefinition): ReadonlySet<string> {
   const { revision, isReady } = rolloutInstanceOf(instance);
-  const earlier = isReady ? [] : [textAt(instance, "status", "reconciled", "revision"), lastCompleted(published) ?? ""];
+  const earlier = isReady
+    ? []
+    : [textAt(instance, "status", "reconciled", "revision"), lastCompletedRevision(published) ?? ""];
   return new Set([revision, ...earlier].filter(Boolean));
 }

@@ -1,10 +1,10 @@
 /** Which new revisions were published together, and when all of them have arrived. */
 
-import { statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { publicationOf } from "../../definition/publication.ts";
 import { canShareTree, isArriving, type Kind } from "../stored/kind.ts";
-import { nameOf, nests, reachable } from "../stored/links.ts";
+import { nameOfDefinition, nests, reachable } from "../stored/links.ts";
 
 export type ArrivalWait =
   /** A listed definition does not state the listed digest yet. */
@@ -23,7 +23,7 @@ function listOf({ definition, state }: Kind): Readonly<Record<string, string>> |
 }
 
 function lists(kind: Kind, definition: KindDefinition): boolean {
-  const listed = listOf(kind)?.[nameOf(definition)];
+  const listed = listOf(kind)?.[nameOfDefinition(definition)];
   return listed !== undefined && listed === publicationOf(definition)?.digest;
 }
 
@@ -34,7 +34,7 @@ export function findMissingDefinition(
 ): KindDefinition | undefined {
   const listed = listing.flatMap((each) => Object.entries(publicationOf(each)?.with ?? {}));
   return all.find((other) =>
-    listed.some(([name, digest]) => name === nameOf(other) && digest !== publicationOf(other)?.digest),
+    listed.some(([name, digest]) => name === nameOfDefinition(other) && digest !== publicationOf(other)?.digest),
   );
 }
 
@@ -42,14 +42,14 @@ export function findMissingDefinition(
  * Whether the new code of a stored definition must not replace its revision yet: trees are taking that with other kinds, and would
  * keep half of their release until the rest of the next one has arrived.
  */
-export function comesEarly(definition: KindDefinition, all: readonly KindDefinition[]): boolean {
-  const { turn, digest } = statusOf(definition).rollout?.release ?? {};
+export function arrivesTooEarly(definition: KindDefinition, all: readonly KindDefinition[]): boolean {
+  const { turn, digest } = definitionStatusOf(definition).rollout?.release ?? {};
   if (turn?.sinceMs === undefined || turn.target.length === 1 || publicationOf(definition)?.digest === digest)
     return false;
   const isNew = (each: KindDefinition): boolean =>
-    publicationOf(each)?.digest !== statusOf(each).rollout?.release?.digest;
+    publicationOf(each)?.digest !== definitionStatusOf(each).rollout?.release?.digest;
   const together = reachable(definition, (from) =>
-    all.filter((each) => publicationOf(from)?.with[nameOf(each)] && isNew(each)),
+    all.filter((each) => publicationOf(from)?.with[nameOfDefinition(each)] && isNew(each)),
   );
   return findMissingDefinition(together, all) !== undefined;
 }
@@ -69,7 +69,7 @@ export function arePublishedTogether(a: Kind, b: Kind, all: readonly Kind[]): bo
  * A schema changes for all instances at once. So a release that retires a field is two: first the kinds that set the field, and then
  * the rest. Returns the kind with that field, if `kind` belongs to the rest.
  */
-export function findRetiring(kind: Kind, all: readonly Kind[]): Kind | undefined {
+export function findKindsRetiringFields(kind: Kind, all: readonly Kind[]): Kind | undefined {
   const retiring = isArriving(kind) ? all.filter(({ refusal }) => refusal === "field") : [];
   if (retiring.includes(kind) || unsetsFieldOf(retiring, kind)) return undefined;
   return retiring.find(
@@ -91,7 +91,7 @@ export function findArrivalWait(
   definitions: readonly KindDefinition[],
 ): ArrivalWait | undefined {
   const arriving = release.filter(isArriving);
-  const [retiring] = arriving.flatMap((each) => findRetiring(each, all) ?? []);
+  const [retiring] = arriving.flatMap((each) => findKindsRetiringFields(each, all) ?? []);
   if (retiring !== undefined) return { for: "retiring", kind: retiring };
   if (arriving.some(({ isSaved }) => isSaved)) return undefined;
 

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { definitionOf, instance } from "../../../../../tests/support/one-kind.ts";
 import { rolloutInstanceOf } from "../stored/instance.ts";
 import { stateOf } from "../stored/report.ts";
-import { afterResume } from "../stored/resume.ts";
-import { assignmentOf } from "../stored/revisions.ts";
-import { revisionFor } from "./assignment.ts";
+import { statusAfterResume } from "../stored/resume.ts";
+import { revisionAssignmentOf } from "../stored/revisions.ts";
+import { assignedRevisionOf } from "./assignment.ts";
 import { returnProgressOf, withdrawnAfterUndo } from "./return.ts";
 
 const first = { isChecked: true, waves: 1, wave: ["a/x"], isWatched: true };
@@ -13,8 +13,8 @@ const stopped = { reason: "RolloutStopped", message: "a/x: RenderFailed: no" } a
 
 test("resume excuses only those that have stopped the rollout", () => {
   const status = { revision: "new", ...second, down: ["a/x"], excused: ["a/w"] };
-  expect(afterResume({ ...status, stopped }, []).excused).toEqual(["a/w", "a/x"]);
-  expect(afterResume(status, ["a/z"]).excused).toEqual(["a/w"]);
+  expect(statusAfterResume({ ...status, stopped }, []).excused).toEqual(["a/w", "a/x"]);
+  expect(statusAfterResume(status, ["a/z"]).excused).toEqual(["a/w"]);
 });
 
 test.for([
@@ -35,7 +35,7 @@ test("an undo withdraws any number of attempts", () => {
 
 test("resuming ends a stop", () => {
   const status = { revision: "new" };
-  expect(afterResume({ ...status, ...first, stopped }, ["a/y"])).toEqual({
+  expect(statusAfterResume({ ...status, ...first, stopped }, ["a/y"])).toEqual({
     ...status,
     ...first,
     wave: [],
@@ -53,7 +53,9 @@ test.for([
   { title: "runs a withdrawn revision", revision: "new", stored: { rollout: first, withdrawn: "new" }, wanted: "old" },
 ] as const)("the revision of an instance that $title", ({ revision, stored, wanted }) => {
   const object = { apiVersion: "a/v1", kind: "App", metadata: { namespace: "a", name: "x" }, status: { revision } };
-  expect(revisionFor(object, assignmentOf(definitionOf(stored), ["old", "new"]), ["old", "new"])).toBe(wanted);
+  expect(assignedRevisionOf(object, revisionAssignmentOf(definitionOf(stored), ["old", "new"]), ["old", "new"])).toBe(
+    wanted,
+  );
 });
 
 test.for([

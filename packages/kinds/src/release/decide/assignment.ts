@@ -4,7 +4,7 @@ import { type KubernetesObject, textAt } from "@slipway/objects";
 import { formatKey } from "../../definition/names.ts";
 import { runningActionOf } from "../../record/action-record.ts";
 import { restoredRecordOf } from "../../record/instance-record.ts";
-import type { Assignment } from "../stored/revisions.ts";
+import type { RevisionAssignment } from "../stored/revisions.ts";
 import { isSkipped, openWaveOf } from "../stored/rollout-status.ts";
 
 /**
@@ -12,9 +12,9 @@ import { isSkipped, openWaveOf } from "../stored/rollout-status.ts";
  *
  * @param inTree the revision that suits the tree in which a new instance appears
  */
-export function revisionFor(
+export function assignedRevisionOf(
   instance: KubernetesObject,
-  assignment: Assignment,
+  assignment: RevisionAssignment,
   stored: readonly string[],
   inTree: () => string | undefined = () => undefined,
 ): string {
@@ -25,7 +25,7 @@ export function revisionFor(
   return nextRevisionOf({ key, revision: present, isRestored, action: runningActionOf(instance) }, assignment, stored);
 }
 
-/** As {@link revisionFor}, from the revision that the instance runs. `isRestored` matters only before its first pass. */
+/** As {@link assignedRevisionOf}, from the revision that the instance runs. `isRestored` matters only before its first pass. */
 export function nextRevisionOf(
   {
     key,
@@ -33,7 +33,7 @@ export function nextRevisionOf(
     isRestored = false,
     action,
   }: { key: string; revision: string; isRestored?: boolean; action?: object | undefined },
-  { latest, stable, withdrawn, rollout, recorded }: Assignment,
+  { latest, stable, withdrawn, rollout, recorded }: RevisionAssignment,
   stored: readonly string[],
 ): string {
   if (isSkipped(key, rollout) && current === latest) return stable;
@@ -45,10 +45,13 @@ export function nextRevisionOf(
 }
 
 /** The revision that an instance ran before a restore. `undefined` if that was the stable one, or if it is not restored. */
-export function revisionBeforeRestore(instance: KubernetesObject, { recorded }: Assignment): string | undefined {
+export function revisionBeforeRestore(
+  instance: KubernetesObject,
+  { recorded }: RevisionAssignment,
+): string | undefined {
   return restoredRecordOf(instance) && recordedRevisionOf(formatKey(instance.metadata), recorded);
 }
 
-function recordedRevisionOf(key: string, recorded: Assignment["recorded"]): string | undefined {
+function recordedRevisionOf(key: string, recorded: RevisionAssignment["recorded"]): string | undefined {
   return recorded.find(({ keys }) => keys.includes(key))?.revision;
 }

@@ -5,14 +5,14 @@ import type { RolloutInstance } from "../stored/instance.ts";
 import { reachable } from "../stored/links.ts";
 import type { ReleaseState } from "../stored/release-state.ts";
 import type { RevisionHistory } from "../stored/revisions.ts";
-import { isInterrupted, isUnproven } from "../stored/revisions.ts";
+import { isProofInterrupted, isUnproven } from "../stored/revisions.ts";
 import { hasMoved, isDown, isOutOfService, type Member, type Tree } from "./trees.ts";
-import { type MemberVerification, ranBefore, regressionsOf } from "./verification-results.ts";
+import { type MemberVerification, ranBeforeMove, regressionsOf } from "./verification-results.ts";
 
 type Moved = Pick<RolloutInstance, "key" | "revision" | "change">;
 
 /** What a member's last move has done. Only a tenant's edit of the root counts as an edit, because a parent edits for many reasons. */
-export function changeOf({ instance: { change }, ancestors }: Member): RevisionChange | undefined {
+export function lastChangeOf({ instance: { change }, ancestors }: Member): RevisionChange | undefined {
   const root = ancestors.at(-1)?.instance;
   if (root === undefined || change?.tree?.root === undefined) return change;
   const { root: specId, state = "Changed", stable, downSinceMs } = change.tree;
@@ -51,7 +51,7 @@ export function isRecovering(change: RevisionChange | undefined, { stable }: Rev
  * given it an unproven revision, so it counts as changed. A withdrawn revision may instead be the one that it was created with.
  */
 export function hasUnprovenChange({ key, revision, change }: Moved, history: RevisionHistory): boolean {
-  if (isInterrupted(key, revision, history)) return change?.state === "Changed";
+  if (isProofInterrupted(key, revision, history)) return change?.state === "Changed";
   if (!isUnproven(revision, history)) return false;
   return change === undefined ? !history.withdrawn?.includes(revision) : change.state === "Changed";
 }
@@ -67,7 +67,7 @@ export function isInOpenRelease(
   history: RevisionHistory,
   latest: Pick<ReleaseState, "revision" | "wave" | "waves" | "restartedAt">,
 ): boolean {
-  if (isUnproven(revision, history) || isInterrupted(key, revision, history)) return true;
+  if (isUnproven(revision, history) || isProofInterrupted(key, revision, history)) return true;
   if (revision !== latest.revision || !latest.waves) return false;
   return change?.rollout === latest.restartedAt || latest.wave?.includes(key) === true;
 }
@@ -75,19 +75,19 @@ export function isInOpenRelease(
 /** Whether a failure of the member would count against a release, because that has changed it and has not ended. */
 export function releaseAnswersFor(member: Member): boolean {
   const { kind } = member;
-  const instance = { key: member.instance.key, revision: member.instance.revision, change: changeOf(member) };
+  const instance = { key: member.instance.key, revision: member.instance.revision, change: lastChangeOf(member) };
   if (isRecovering(instance.change, kind) || hasUnprovenChange(instance, kind)) return true;
   return hasMoved(member) && instance.change?.state === "Changed" && isInOpenRelease(instance, kind, kind.state);
 }
 
 /** A verification of the member's tree that its move has made fail. */
-export function findRegression(member: Member): MemberVerification | undefined {
+export function findRegressedVerification(member: Member): MemberVerification | undefined {
   const { kind, instance, tree } = member;
   const wasDown = instance.change?.state === "WasNotReady" || instance.change?.tree?.was === "Down";
   return regressionsOf(tree).find((each) => {
     if (each.after?.isEdited) return false;
     // The result stands although the move has changed nothing else, or the tree was edited after the run.
-    if (ranBefore(each, member)) return isUnproven(instance.revision, kind) || releaseAnswersFor(member);
+    if (ranBeforeMove(each, member)) return isUnproven(instance.revision, kind) || releaseAnswersFor(member);
     const isOnlySuspect = isUnproven(instance.revision, kind) && !tree.some(releaseAnswersFor);
     return !wasDown && (releaseAnswersFor(member) || isOnlySuspect);
   });
@@ -97,7 +97,8 @@ export function findRegression(member: Member): MemberVerification | undefined {
 function hasDoneHarm(member: Member): boolean {
   if (member.leftOut !== undefined) return false;
   return (
-    (mustBeReadyAfter(member).some(isOutOfService) && releaseAnswersFor(member)) || findRegression(member) !== undefined
+    (mustBeReadyAfter(member).some(isOutOfService) && releaseAnswersFor(member)) ||
+    findRegressedVerification(member) !== undefined
   );
 }
 
@@ -114,7 +115,7 @@ export function isExcused(tree: Tree): boolean {
 }
 
 /** The member whose revision has broken a tree. If several may have, it is the one that has moved last. */
-export function findBlamed(tree: Tree): Member | undefined {
+export function findBlamedMember(tree: Tree): Member | undefined {
   const isHurt = tree.some(isDown) || regressionsOf(tree).length > 0;
   if (!isHurt && !tree[0].ancestors.some(isDown)) return undefined;
   // An ancestor beyond the tree judges only its root. A root in turn feels what it nests in other namespaces.

@@ -2,7 +2,7 @@
 
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { publicationOf } from "../../definition/publication.ts";
-import { approvalsKept } from "../stored/approvals.ts";
+import { approvalsLimitedToRevisions } from "../stored/approvals.ts";
 import { isArriving, isUnderWay, type Kind, kindsOf } from "../stored/kind.ts";
 import { connectedGroups, reachable } from "../stored/links.ts";
 import type { ReleaseState } from "../stored/release-state.ts";
@@ -11,8 +11,8 @@ import {
   type ArrivalWait,
   arePublishedTogether,
   findArrivalWait,
+  findKindsRetiringFields,
   findMissingDefinition,
-  findRetiring,
   isUndoneEarly,
 } from "./arrival.ts";
 import { Forest, isDown } from "./trees.ts";
@@ -23,7 +23,7 @@ const inheritedPause = "inherited";
 
 type Kinds = readonly Kind[];
 
-export interface Grouping {
+export interface ReleaseGrouping {
   /** All kinds, with their states brought up to date. */
   readonly kinds: readonly Kind[];
   /** By the name of a kind, what keeps its release from beginning. */
@@ -32,7 +32,7 @@ export interface Grouping {
   readonly releases: readonly (readonly string[])[];
 }
 
-export function groupIntoReleases(all: readonly Kind[], definitions: readonly KindDefinition[]): Grouping {
+export function groupIntoReleases(all: readonly Kind[], definitions: readonly KindDefinition[]): ReleaseGrouping {
   const fixed = findFixed(all);
   const releases = connectedGroups(all, (a, b) => belongTogether(a, b, all) || fixed.get(a)?.includes(b) === true);
   // Releases that a fix has joined need new approvals, and so does a revision whose name comes back.
@@ -55,14 +55,17 @@ export function groupIntoReleases(all: readonly Kind[], definitions: readonly Ki
     const losesKind = kind.state.revisions.some((each) => !state.revisions.includes(each));
     const stableWith = losesKind && kind.stable === kind.latest ? kind.firstRelease : state.stableWith;
     const without = withdrawn.map(({ latest }) => latest);
-    return { ...kind, state: { ...state, ...approvalsKept(state, approvable), stableWith, without } };
+    return { ...kind, state: { ...state, ...approvalsLimitedToRevisions(state, approvable), stableWith, without } };
   });
   return { kinds, waits, releases: releases.map((release) => release.map(({ name }) => name)) };
 }
 
-/** A new revision takes the place of its predecessor in a release that is under way. A withdrawn one belongs to whoever names it. */
+/**
+ * Whether the latest revisions of two kinds are in one release. A new revision takes the place of its predecessor in a release that
+ * is under way. A withdrawn one belongs to whoever names it.
+ */
 function belongTogether(a: Kind, b: Kind, all: readonly Kind[]): boolean {
-  if (a.isWithdrawn || findRetiring(a, all) || findRetiring(b, all)) return false;
+  if (a.isWithdrawn || findKindsRetiringFields(a, all) || findKindsRetiringFields(b, all)) return false;
   const { revisions, without } = a.state;
   const isOpen = b.isWithdrawn ? without?.includes(b.latest) === false : isUnderWay(b) || b.state.isReturn === true;
   const isNamed = revisions.includes(b.latest) && (isOpen || !isArriving(a));
@@ -122,7 +125,10 @@ function begun(kind: Kind, release: Kinds, releases: readonly Kinds[]): ReleaseS
   };
 }
 
-/** A release that gains a revision ends its stop, and takes every stage again. It inherits its pause, which a fix passes. */
+/**
+ * The state of a release that has gained a revision: its stop ends, and it takes every stage again. It inherits its pause, which a
+ * fix passes.
+ */
 function startedAgain(state: ReleaseState): ReleaseState {
   return {
     ...state,

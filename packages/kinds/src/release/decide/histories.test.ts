@@ -4,9 +4,9 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { decide, definitionOf } from "../../../../../tests/support/one-kind.ts";
 import type { RolloutStatus } from "../../definition/definition-status.ts";
-import { calendarOf } from "../stored/calendar.ts";
+import { namespaceCalendarOf } from "../stored/calendar.ts";
 import type { RolloutInstance } from "../stored/instance.ts";
-import { afterResume } from "../stored/resume.ts";
+import { statusAfterResume } from "../stored/resume.ts";
 
 const namespaces = ["a", "b", "c"];
 const [tickMs, startMs, windowMs] = [5_000, 10_000, 120_000];
@@ -93,7 +93,7 @@ class Snapshot {
     const { stages, windows } = this.#history;
     const { nowMs, status, stable, tenants } = this;
     const settings = { stages, hold: [...this.hold], minReadySeconds: 20 };
-    const { stageOf } = calendarOf(settings, (name) => ({ labels: { name } }), nowMs);
+    const { stageOf } = namespaceCalendarOf(settings, (name) => ({ labels: { name } }), nowMs);
     const isClosed = (name: string) => windows.includes(name) && nowMs % windowMs < windowMs / 2;
     const findNamespace = (name: string) => ({
       labels: { name },
@@ -160,7 +160,7 @@ test("a sound revision reaches everybody, unless all who tried it are gone", () 
       // A stage whose witness is gone waits for a person.
       const isEmptied = (stage?: string) =>
         stage && !snapshot.tenants.some(({ namespace }) => stage === `name=${namespace}`);
-      if (isEmptied(snapshot.status.watched?.stage)) snapshot.status = afterResume(snapshot.status, [], true);
+      if (isEmptied(snapshot.status.watched?.stage)) snapshot.status = statusAfterResume(snapshot.status, [], true);
       snapshot.tick();
     }
     expect(isDone(), JSON.stringify(snapshot.status)).toBe(true);

@@ -3,7 +3,7 @@
 import { rolloutRecordOf } from "../../definition/rollout-record.ts";
 import { canShareTree, isUnderWay, type Kind } from "../stored/kind.ts";
 import { isUnproven } from "../stored/revisions.ts";
-import type { Snapshot } from "./release.ts";
+import type { SchedulerSnapshot } from "./release.ts";
 import type { Member } from "./trees.ts";
 
 /** The revision for a new child of `parent`, whose tree is not taking a turn. `undefined` stands for the stable one. */
@@ -33,7 +33,10 @@ export function revisionInTree(kind: Kind, parent: Member): string | undefined {
  * The next `beside` of a kind's state. An entry follows this kind's stable revision until the other kind has a new one, and stays
  * while it is in use.
  */
-export function besideOf(kind: Kind, { kinds }: Snapshot): Readonly<Record<string, string>> | undefined {
+export function nextStableBeside(
+  kind: Kind,
+  { kinds }: SchedulerSnapshot,
+): Readonly<Record<string, string>> | undefined {
   if (!kinds.some(({ nested }) => nested.includes(kind.name))) return undefined;
   const known = kind.state.beside ?? {};
   const beside: Record<string, string> = {};

@@ -1,46 +1,46 @@
 /** What a kind has to remember once the step of its release is taken. */
 
 import { stageIdOf } from "../stored/calendar.ts";
-import { isStopped, isUnderWay, type Kind, needsProof } from "../stored/kind.ts";
+import { isKindStopped, isUnderWay, type Kind, needsProof } from "../stored/kind.ts";
 import type { ReleaseState } from "../stored/release-state.ts";
 import { unlessEmpty } from "../stored/release-state.ts";
-import { decisionsIn } from "../stored/rollout-status.ts";
+import { rolloutDecisionsIn } from "../stored/rollout-status.ts";
 import { isAffected, mustBeReadyAfter } from "./blame.ts";
 import { triableChangesIn, triedChangesIn } from "./changes.ts";
-import { findUndone } from "./halts.ts";
-import { besideOf } from "./newcomers.ts";
+import { findUndoneKinds } from "./halts.ts";
+import { nextStableBeside } from "./newcomers.ts";
 import { type Release, waveOf } from "./release.ts";
-import type { Scheduled } from "./schedule.ts";
-import { findLost, lacksProof } from "./stages.ts";
+import type { ScheduledRelease } from "./schedule.ts";
+import { findLostCanaries, lacksProof } from "./stages.ts";
 import type { Step, Stop } from "./step-types.ts";
-import { isDown, isSkippedBy, keysOf, type Member } from "./trees.ts";
-import { verifiedIn } from "./verification-steps.ts";
-import { laggingIn } from "./waves.ts";
+import { isDown, isSkippedBy, type Member, memberKeysOf } from "./trees.ts";
+import { passedVerificationsIn } from "./verification-steps.ts";
+import { laggingMembersIn } from "./waves.ts";
 
 /** The most instances that one list of a status names. */
 const maxListed = 200;
 
 /** Whether a kind has nothing left to do after this step. */
-export function isDone(kind: Kind, { release, step }: Scheduled): boolean {
+export function isKindDone(kind: Kind, { release, step }: ScheduledRelease): boolean {
   if (!release.activeKinds.includes(kind)) return true;
-  return step.do === "complete" && !step.later.some((each) => laggingIn(each, kind).length > 0);
+  return step.do === "complete" && !step.later.some((each) => laggingMembersIn(each, kind).length > 0);
 }
 
 /** The state of a kind after the step. A stop is stored with the message that `describe` gives. */
-export function nextState(kind: Kind, scheduled: Scheduled, describe: DescribeStop): ReleaseState {
+export function nextReleaseState(kind: Kind, scheduled: ScheduledRelease, describe: DescribeStop): ReleaseState {
   const { release, step } = scheduled;
-  const beside = besideOf(kind, release.snapshot);
-  if (isDone(kind, scheduled)) return { ...atRest(kind, release), beside };
+  const beside = nextStableBeside(kind, release.snapshot);
+  if (isKindDone(kind, scheduled)) return { ...atRest(kind, release), beside };
   const isSkipping = isUnderWay(kind) && step.do !== "complete";
   const skipped = release.snapshot.forest
     .membersOf(kind)
     .filter(({ tree }) => isSkipping && tree.length > 1 && isSkippedBy(release.activeKinds, tree));
   return {
-    ...(isStopped(kind) ? kind.state : afterStep(kind, scheduled, describe)),
+    ...(isKindStopped(kind) ? kind.state : afterStep(kind, scheduled, describe)),
     beside,
     ...(step.stage !== undefined && proofsOf(scheduled)),
     dueMs: step.do === "wait" && step.for === "verification" ? step.dueMs : undefined,
-    undone: unlessEmpty(findUndone(kind, release).map(({ latest }) => latest)),
+    undone: unlessEmpty(findUndoneKinds(kind, release).map(({ latest }) => latest)),
     awaitsProof: (step.do === "wait" && step.for === "proof") || undefined,
     ...(release.arrival === undefined && { skippedWithTree: unlessEmpty(keysOfKind(kind, skipped)) }),
   };
@@ -49,20 +49,20 @@ export function nextState(kind: Kind, scheduled: Scheduled, describe: DescribeSt
 type DescribeStop = (stop: Stop) => string;
 
 /** What has passed stays so although its tree is deleted, and a new leader cannot tell what a move has changed. */
-function proofsOf({ release, standings }: Scheduled): Pick<ReleaseState, "triedChanges" | "verified"> {
+function proofsOf({ release, standings }: ScheduledRelease): Pick<ReleaseState, "triedChanges" | "verified"> {
   const ahead = new Set(standings.flatMap((each) => (each.is === "behind" ? triableChangesIn(each) : [])));
   const isKept = (id: string): boolean =>
     ahead.has(id) || release.activeKinds.some(({ state }) => state.triedChanges?.includes(id));
   return {
     triedChanges: unlessEmpty([...triedChangesIn(release, standings)].filter(isKept).slice(0, maxListed)),
-    verified: unlessEmpty([...verifiedIn(release, standings)].slice(0, maxListed)),
+    verified: unlessEmpty([...passedVerificationsIn(release, standings)].slice(0, maxListed)),
   };
 }
 
 /** A kind with nothing to do keeps only what people have decided, and what an undo needs. */
 function atRest(kind: Kind, { snapshot }: Release): ReleaseState {
   const { revision, format, revisions, isRepublished, stableWith, digest } = kind.state;
-  const kept = { ...decisionsIn(kind.state), revision, format, revisions, isRepublished, stableWith, digest };
+  const kept = { ...rolloutDecisionsIn(kind.state), revision, format, revisions, isRepublished, stableWith, digest };
   // A withdrawn revision arrives anew if it is resumed.
   if (kind.isWithdrawn) return { ...kept, paused: undefined, isArriving: true };
   // An excuse lasts while the tree is down, because that would otherwise begin the release again.
@@ -71,7 +71,7 @@ function atRest(kind: Kind, { snapshot }: Release): ReleaseState {
   return { ...kept, excused: unlessEmpty(keysOfKind(kind, stillDown)) };
 }
 
-function afterStep(kind: Kind, scheduled: Scheduled, describe: DescribeStop): ReleaseState {
+function afterStep(kind: Kind, scheduled: ScheduledRelease, describe: DescribeStop): ReleaseState {
   const { release, step } = scheduled;
   const { turn, snapshot } = release;
   switch (step.do) {
@@ -111,7 +111,7 @@ function afterStep(kind: Kind, scheduled: Scheduled, describe: DescribeStop): Re
   }
 }
 
-function afterWait(kind: Kind, step: Step & { do: "wait" }, scheduled: Scheduled): ReleaseState {
+function afterWait(kind: Kind, step: Step & { do: "wait" }, scheduled: ScheduledRelease): ReleaseState {
   const { release } = scheduled;
   const { turn, snapshot } = release;
   switch (step.for) {
@@ -169,7 +169,7 @@ function afterWait(kind: Kind, step: Step & { do: "wait" }, scheduled: Scheduled
 }
 
 /** The state while the turn goes on. The turn's deadline runs only with `sinceMs`. */
-function inTurn(kind: Kind, scheduled: Scheduled, sinceMs: number | undefined): ReleaseState {
+function inTurn(kind: Kind, scheduled: ScheduledRelease, sinceMs: number | undefined): ReleaseState {
   const { turn } = scheduled.release;
   return {
     ...carriedOver(kind, scheduled),
@@ -179,17 +179,17 @@ function inTurn(kind: Kind, scheduled: Scheduled, sinceMs: number | undefined): 
 }
 
 /** The state once the turn has ended. Its wave is cleared, or a namesake of one of its instances would get the revision meanwhile. */
-function afterTurn(kind: Kind, scheduled: Scheduled): ReleaseState {
+function afterTurn(kind: Kind, scheduled: ScheduledRelease): ReleaseState {
   return { ...carriedOver(kind, scheduled), ...evidenceOf(kind, scheduled), wave: [], turn: undefined };
 }
 
 /** Leaves out what each step decides anew. */
-function carriedOver(kind: Kind, scheduled: Scheduled): ReleaseState {
+function carriedOver(kind: Kind, scheduled: ScheduledRelease): ReleaseState {
   return { ...withStage(kind, scheduled), stopped: undefined, down: undefined, readySince: undefined };
 }
 
 /** Notes the stages that the step has left behind. One without an instance of the kind is only passed over, and counts if it gains one. */
-function withStage({ state, name }: Kind, { release, step, standings }: Scheduled): ReleaseState {
+function withStage({ state, name }: Kind, { release, step, standings }: ScheduledRelease): ReleaseState {
   const { stages, hasStages } = release.settings;
   if (!hasStages) return { ...state, stage: undefined };
   const reached = step.stage ?? 0;
@@ -215,7 +215,7 @@ function moved(
   state: ReleaseState,
   kind: Kind,
   step: Step & { do: "move" },
-  { release, standings }: Scheduled,
+  { release, standings }: ScheduledRelease,
 ): ReleaseState {
   const { members, turn, begins = [] } = step;
   const fixes = begins.flatMap(({ tree, brokenBy }) =>
@@ -240,7 +240,7 @@ function moved(
 }
 
 /** What a new leader could not tell from the instances: who has left a wave, and who has moved without a change. */
-function evidenceOf(kind: Kind, { release, standings }: Scheduled): Pick<ReleaseState, "lost" | "unchanged"> {
+function evidenceOf(kind: Kind, { release, standings }: ScheduledRelease): Pick<ReleaseState, "lost" | "unchanged"> {
   if (!needsProof(kind)) return { lost: undefined, unchanged: undefined };
   const unchanged = release.snapshot.forest
     .membersOf(kind, [...(kind.unaffected ?? [])])
@@ -249,11 +249,11 @@ function evidenceOf(kind: Kind, { release, standings }: Scheduled): Pick<Release
         each.instance.revision === kind.latest && each.instance.change?.state !== "Unchanged" && !isAffected(each),
     );
   return {
-    lost: unlessEmpty(findLost(kind, release, standings)),
+    lost: unlessEmpty(findLostCanaries(kind, release, standings)),
     unchanged: unlessEmpty(keysOfKind(kind, unchanged).slice(0, maxListed)),
   };
 }
 
 function keysOfKind(kind: Kind, members: readonly Member[]): readonly string[] {
-  return keysOf(members.filter((each) => each.kind === kind));
+  return memberKeysOf(members.filter((each) => each.kind === kind));
 }

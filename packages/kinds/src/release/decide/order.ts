@@ -5,7 +5,7 @@ import { reachable } from "../stored/links.ts";
 import type { Member, Tree } from "./trees.ts";
 
 /** Whether `later` nests `earlier`, or depends on it. A parent records the dependencies of its children by their kinds. */
-export function comesAfter(later: Member, earlier: Member): boolean {
+export function memberComesAfter(later: Member, earlier: Member): boolean {
   if (earlier.ancestors.includes(later)) return true;
   const parent = later.ancestors.find((each) => earlier.ancestors.includes(each));
   const branchOf = (member: Member): string => {
@@ -16,10 +16,12 @@ export function comesAfter(later: Member, earlier: Member): boolean {
 }
 
 /** The lagging members that move next. Inner instances move first, and siblings by their dependencies. Those are recorded by kind, so they can form a cycle. */
-export function nextInTree(lagging: readonly Member[]): readonly Member[] {
+export function nextMembersToMove(lagging: readonly Member[]): readonly Member[] {
   const outer = new Set(lagging.flatMap(({ ancestors }) => ancestors));
   const inner = lagging.filter((each) => !outer.has(each));
-  const free = inner.filter((each) => !inner.some((other) => other.kind !== each.kind && comesAfter(each, other)));
+  const free = inner.filter(
+    (each) => !inner.some((other) => other.kind !== each.kind && memberComesAfter(each, other)),
+  );
   return free.length > 0 ? free : inner;
 }
 
@@ -31,7 +33,7 @@ export interface KindOrder {
   readonly isDeclared: boolean;
 }
 
-/** What {@link comesAfter} says about the kinds in these trees. */
+/** What {@link memberComesAfter} says about the kinds in these trees. */
 export function kindOrdersIn(trees: readonly Tree[]): readonly KindOrder[] {
   const orders = new Map<string, KindOrder>();
   const oneOfEachKind = ({ children }: Member): Member[] => [
@@ -40,7 +42,7 @@ export function kindOrdersIn(trees: readonly Tree[]): readonly KindOrder[] {
   for (const [root] of trees) {
     const members = reachable(root, oneOfEachKind);
     for (const later of members)
-      for (const earlier of members.filter((each) => comesAfter(later, each))) {
+      for (const earlier of members.filter((each) => memberComesAfter(later, each))) {
         const isDeclared = later.ancestors[0] === earlier.ancestors[0];
         const order = { later: later.kind, earlier: earlier.kind, isDeclared };
         orders.set(`${later.kind.name} ${earlier.kind.name} ${isDeclared}`, order);

@@ -6,12 +6,12 @@ import { connectedGroups } from "../stored/links.ts";
 import { isUnproven } from "../stored/revisions.ts";
 import type { ArrivalWait } from "./arrival.ts";
 import { isFailing } from "./blame.ts";
-import type { Grouping } from "./grouping.ts";
-import { type Settings, settingsOf } from "./settings.ts";
+import type { ReleaseGrouping } from "./grouping.ts";
+import { type ReleaseSettings, releaseSettingsOf } from "./settings.ts";
 import { type Forest, lags, type Member, type Tree } from "./trees.ts";
 
 /** What a leader can tell beside the stored objects. Times are in milliseconds since 1970. */
-export interface Leader {
+export interface LeaderKnowledge {
   readonly nowMs: number;
   /** Until then, the statuses of the instances may be those that an earlier leader has left. @default 0 */
   readonly informedMs?: number | undefined;
@@ -22,7 +22,7 @@ export interface Leader {
 }
 
 /** All that one step looks at: some linked kinds, their trees, and the time. */
-export interface Snapshot extends Leader {
+export interface SchedulerSnapshot extends LeaderKnowledge {
   readonly kinds: readonly Kind[];
   readonly forest: Forest;
   /** The trees that are taking a turn, each with a kind that moves in it. */
@@ -30,20 +30,20 @@ export interface Snapshot extends Leader {
 }
 
 export interface Release {
-  readonly snapshot: Snapshot;
+  readonly snapshot: SchedulerSnapshot;
   readonly kinds: readonly Kind[];
   /** The kinds that have something to roll out. */
   readonly activeKinds: readonly Kind[];
   /** The trees with an instance of an active kind. */
   readonly trees: readonly Tree[];
-  readonly settings: Settings;
+  readonly settings: ReleaseSettings;
   readonly arrival: ArrivalWait | undefined;
   readonly turn: Turn | undefined;
   /** The instances that have been told to move in that turn. */
   readonly wave: ReadonlySet<Member>;
 }
 
-export function releasesOf({ releases, waits }: Grouping, snapshot: Snapshot): readonly Release[] {
+export function releasesOf({ releases, waits }: ReleaseGrouping, snapshot: SchedulerSnapshot): readonly Release[] {
   const busy = snapshot.kinds.filter((kind) => hasWork(kind, snapshot.forest));
   const moveTogether = (a: Kind, b: Kind): boolean =>
     releases.some((names) => names.includes(a.name) && names.includes(b.name)) ||
@@ -64,7 +64,7 @@ export function releasesOf({ releases, waits }: Grouping, snapshot: Snapshot): r
       kinds,
       activeKinds,
       trees,
-      settings: settingsOf(activeKinds, trees, snapshot.kinds),
+      settings: releaseSettingsOf(activeKinds, trees, snapshot.kinds),
       arrival,
       turn,
       wave: new Set(wave),
@@ -77,7 +77,7 @@ export function waveOf({ state }: Kind, turn: Turn | undefined): readonly string
   return turn !== undefined && state.turn?.number === turn.number ? (state.wave ?? []) : [];
 }
 
-/** A stable revision has work too, for example when a window opens or a pause ends. */
+/** Whether a kind has something to roll out. A stable revision has work too, for example when a window opens or a pause ends. */
 function hasWork(kind: Kind, forest: Forest): boolean {
   if (kind.isWithdrawn || kind.refusal === "other") return false;
   const hasBegun = kind.state.waves || kind.state.stopped;

@@ -1,12 +1,12 @@
 /** The way back: which revisions an undo withdraws, and how far the instances have come. */
 
 import { byCodeUnit } from "@slipway/objects";
-import { isLatestWithdrawn, statusOf, withdrawnOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf, isLatestWithdrawn, withdrawnRevisionsOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
-import { keptRevisions } from "../../definition/revision.ts";
+import { minKeptRevisions } from "../../definition/revision.ts";
 import type { RolloutInstance } from "../stored/instance.ts";
 import type { Kind } from "../stored/kind.ts";
-import { isUnproven, lastCompleted, type RevisionHistory, revisionHistoryOf } from "../stored/revisions.ts";
+import { isUnproven, lastCompletedRevision, type RevisionHistory, revisionHistoryOf } from "../stored/revisions.ts";
 import { isRecovering } from "./blame.ts";
 import type { Tree } from "./trees.ts";
 
@@ -15,7 +15,7 @@ export function withdrawnAfterUndo(
   definition: KindDefinition,
   instances: readonly Pick<RolloutInstance, "namespace" | "revision" | "isActive" | "change">[],
 ): readonly string[] {
-  const { revision: latest = "" } = statusOf(definition);
+  const { revision: latest = "" } = definitionStatusOf(definition);
   const [history, hold = []] = [revisionHistoryOf(definition), definition.spec.rollout?.hold];
   const abandoned = instances
     // Version 0.1 kept only ten completed revisions, so that of an instance which has long stayed behind may look abandoned.
@@ -25,8 +25,8 @@ export function withdrawnAfterUndo(
     )
     .flatMap(({ revision }) => (revision !== latest && isUnproven(revision, history) ? [revision] : []));
   const added = new Set([...abandoned, latest]);
-  const earlier = withdrawnOf(definition).filter((name) => !added.has(name));
-  return [...earlier, ...added].slice(-Math.max(keptRevisions, added.size));
+  const earlier = withdrawnRevisionsOf(definition).filter((name) => !added.has(name));
+  return [...earlier, ...added].slice(-Math.max(minKeptRevisions, added.size));
 }
 
 interface ReturnProgress {
@@ -69,7 +69,12 @@ export function returnProgressOf(
 
 /** Whether a revision before the latest was completed, so that an undo has something to go back to. */
 export function hasEarlierRevision(definition: KindDefinition): boolean {
-  return lastCompleted(definition, [...withdrawnOf(definition), statusOf(definition).revision ?? ""]) !== undefined;
+  return (
+    lastCompletedRevision(definition, [
+      ...withdrawnRevisionsOf(definition),
+      definitionStatusOf(definition).revision ?? "",
+    ]) !== undefined
+  );
 }
 
 export function canUndo(definition: KindDefinition): boolean {
@@ -87,7 +92,7 @@ export function forecastUndo(
     tree.some(({ kind, instance }) => instance.isActive && left.get(kind)?.includes(instance.revision)),
   );
   return {
-    restored: undone.flatMap((kind) => lastCompleted(kind.definition, left.get(kind)) ?? []),
+    restored: undone.flatMap((kind) => lastCompletedRevision(kind.definition, left.get(kind)) ?? []),
     trees: [...new Set(moved.map(([root]) => root.instance.key))].sort(byCodeUnit),
   };
 }

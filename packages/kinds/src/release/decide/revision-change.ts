@@ -1,7 +1,7 @@
 /** What an instance notes about its move in `status.revisionChange`. `blame.ts` later judges by that note. */
 
 import { conditionOf, type JsonObject, jsonEquals, type KubernetesObject, objectAt, textAt } from "@slipway/objects";
-import { statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf } from "../../definition/definition-status.ts";
 import { controllerStatusFields } from "../../definition/status-schema.ts";
 import { haveSameChildren } from "../../record/child-fields.ts";
 import { type RevisionChange, specHashOf, type TreeNote } from "../../record/revision-change.ts";
@@ -71,7 +71,7 @@ function changeByMove(
     revisionHistoryOf(definition),
   ];
   const isReady = isReadyIn(instance, status);
-  const rollout = statusOf(definition).rollout?.restartedAt;
+  const rollout = definitionStatusOf(definition).rollout?.restartedAt;
   const origin = rollout === undefined ? {} : { rollout };
   const withTree = (change: RevisionChange): RevisionChange =>
     tree === undefined ? change : { ...change, ...origin, tree: { ...tree, state: change.state } };
@@ -85,7 +85,7 @@ function changeByMove(
     isReady &&
     haveSameChildren(present, status) &&
     !hasUnprovenChange(before, history) &&
-    (tree?.root === undefined || jsonEquals(authorsFieldsOf(present), authorsFieldsOf(status)));
+    (tree?.root === undefined || jsonEquals(authorStatusFieldsOf(present), authorStatusFieldsOf(status)));
   return withTree(isSame ? { state: "Unchanged" } : { state: "Changed", ...origin });
 }
 
@@ -94,6 +94,6 @@ function isReadyIn(instance: KubernetesObject, status: JsonObject): boolean {
 }
 
 /** The fields of a status that the kind's own code has returned. */
-export function authorsFieldsOf({ revisionChange: _, ...status }: JsonObject): JsonObject {
+export function authorStatusFieldsOf({ revisionChange: _, ...status }: JsonObject): JsonObject {
   return Object.fromEntries(Object.entries(status).filter(([name]) => !Object.hasOwn(controllerStatusFields, name)));
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { scheduleOf } from "../../../../../tests/support/nested-kinds.ts";
-import { requestsFor } from "./schedule.ts";
+import { verificationRequestsFor } from "./schedule.ts";
 
 test("of two releases that ask an instance for its verifications, the one that waits for the answer wins", () => {
   const all = scheduleOf({
@@ -10,5 +10,5 @@ test("of two releases that ask an instance for its verifications, the one that w
   });
   const asked = all.flatMap(({ requests }) => [...requests]).filter(([{ instance }]) => instance.key === "a/store");
   expect(asked.map(([, { when }]) => when)).toEqual(["after", "before"]);
-  for (const [{ kind }] of asked) expect(requestsFor(kind, all).get("a/store")?.when).toBe("after");
+  for (const [{ kind }] of asked) expect(verificationRequestsFor(kind, all).get("a/store")?.when).toBe("after");
 });

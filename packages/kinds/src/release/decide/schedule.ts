@@ -3,24 +3,24 @@
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import type { VerificationRequest } from "../../record/verifications.ts";
 import type { FindNamespace } from "../stored/calendar.ts";
-import { isStopped, type Kind, type KindFacts, kindsOf } from "../stored/kind.ts";
-import { nameOf } from "../stored/links.ts";
+import { isKindStopped, type Kind, type KindFacts, kindsOf } from "../stored/kind.ts";
+import { nameOfDefinition } from "../stored/links.ts";
 import { groupIntoReleases } from "./grouping.ts";
-import { type Leader, type Release, releasesOf } from "./release.ts";
+import { type LeaderKnowledge, type Release, releasesOf } from "./release.ts";
 import { type Standing, standingOf } from "./standing.ts";
 import { nextStep } from "./step.ts";
 import type { Step } from "./step-types.ts";
 import { Forest, type Member, type Tree } from "./trees.ts";
-import { requestsOf } from "./verification-steps.ts";
+import { verificationRequestsOfStep } from "./verification-steps.ts";
 
-export interface Cluster extends Leader {
+export interface SchedulerInput extends LeaderKnowledge {
   readonly findNamespace?: FindNamespace | undefined;
   /** All definitions, linked or not. @default only the linked ones */
   readonly definitions?: readonly KindDefinition[] | undefined;
 }
 
 /** All that the scheduler has decided about one release. */
-export interface Scheduled {
+export interface ScheduledRelease {
   readonly release: Release;
   readonly standings: readonly Standing[];
   readonly step: Step;
@@ -32,9 +32,10 @@ export interface Scheduled {
  *
  * @param linked each kind after those that it nests
  */
-export function schedule(linked: readonly KindFacts[], cluster: Cluster): readonly Scheduled[] {
+export function schedule(linked: readonly KindFacts[], cluster: SchedulerInput): readonly ScheduledRelease[] {
   const stored = kindsOf(linked, cluster.findNamespace, cluster.nowMs);
-  const unlinked = cluster.definitions?.filter((each) => !stored.some(({ name }) => name === nameOf(each))) ?? [];
+  const unlinked =
+    cluster.definitions?.filter((each) => !stored.some(({ name }) => name === nameOfDefinition(each))) ?? [];
   const grouping = groupIntoReleases(stored, [...linked.map(({ definition }) => definition), ...unlinked]);
   const taken = new Map<Tree, Kind>();
   const releases = releasesOf(grouping, {
@@ -44,7 +45,7 @@ export function schedule(linked: readonly KindFacts[], cluster: Cluster): readon
     taken,
   });
   for (const { turn, activeKinds, wave, arrival } of releases)
-    if (turn?.sinceMs !== undefined && arrival === undefined && !activeKinds.some(isStopped))
+    if (turn?.sinceMs !== undefined && arrival === undefined && !activeKinds.some(isKindStopped))
       for (const { tree, kind } of wave) taken.set(tree, kind);
 
   return releases.map((release) => {
@@ -53,7 +54,7 @@ export function schedule(linked: readonly KindFacts[], cluster: Cluster): readon
     if (step.do === "move") for (const { tree, kind } of step.members) taken.set(tree, kind);
     if (step.do === "wait" && step.for === "verification")
       for (const { tree } of step.rounds) taken.set(tree, release.activeKinds[0] as Kind); // a release that waits has one
-    return { release, standings, step, requests: requestsOf(release, step, standings) };
+    return { release, standings, step, requests: verificationRequestsOfStep(release, step, standings) };
   });
 }
 
@@ -61,8 +62,11 @@ export function schedule(linked: readonly KindFacts[], cluster: Cluster): readon
  * The verifications that a kind's instances are to run, by key. If two releases ask one instance, the one that waits for the answer
  * wins, or it would wait for as long as the other's run is postponed.
  */
-export function requestsFor(kind: Kind, all: readonly Scheduled[]): ReadonlyMap<string, VerificationRequest> {
-  const isWaiting = ({ step }: Scheduled): number => Number(step.do === "wait" && step.for === "verification");
+export function verificationRequestsFor(
+  kind: Kind,
+  all: readonly ScheduledRelease[],
+): ReadonlyMap<string, VerificationRequest> {
+  const isWaiting = ({ step }: ScheduledRelease): number => Number(step.do === "wait" && step.for === "verification");
   const asked = all.toSorted((a, b) => isWaiting(a) - isWaiting(b)).flatMap(({ requests }) => [...requests]);
   return new Map(asked.flatMap(([member, request]) => (member.kind === kind ? [[member.instance.key, request]] : [])));
 }

@@ -2,12 +2,12 @@
 
 import type { RolloutSettings } from "../../definition/kind-definition.ts";
 import { progressDeadlineSecondsOf, type RolloutStage } from "../../definition/kind-definition.ts";
-import { isApproved, nowFlag } from "../stored/approvals.ts";
+import { approveNowFlag, isApproved } from "../stored/approvals.ts";
 import { stageIdOf, stagesOf } from "../stored/calendar.ts";
 import { isUnderWay, type Kind } from "../stored/kind.ts";
 import type { Member, Tree } from "./trees.ts";
 
-export interface Settings {
+export interface ReleaseSettings {
   /** The longest list of stages among those kinds. It has one stage if no kind declares any. */
   readonly stages: readonly RolloutStage[];
   readonly hasStages: boolean;
@@ -18,13 +18,17 @@ export interface Settings {
   readonly isApprovedNow: boolean;
 }
 
-export function settingsOf(kinds: readonly Kind[], trees: readonly Tree[], all: readonly Kind[]): Settings {
+export function releaseSettingsOf(
+  kinds: readonly Kind[],
+  trees: readonly Tree[],
+  all: readonly Kind[],
+): ReleaseSettings {
   const governing = new Set(kinds);
   for (const tree of trees)
     for (const { kind, ancestors } of tree)
       if (kinds.includes(kind)) for (const each of ancestors) governing.add(each.kind);
   const settings = all.filter((each) => governing.has(each)).map((each) => each.settings);
-  const isHurried = ({ latest }: Kind): boolean => all.some(({ state }) => isApproved(state, nowFlag, latest));
+  const isHurried = ({ latest }: Kind): boolean => all.some(({ state }) => isApproved(state, approveNowFlag, latest));
   const waiting = kinds.every(({ isSaved }) => isSaved) ? kinds.map((each) => each.settings) : settings;
   return {
     stages: settings.map(stagesOf).reduce((found, list) => (list.length >= found.length ? list : found), [{}]),
@@ -37,7 +41,7 @@ export function settingsOf(kinds: readonly Kind[], trees: readonly Tree[], all: 
 }
 
 /** The index of a tree's stage, which is the latest that any kind at or above these members gives. Cluster-scoped instances come last. */
-export function stageOf(members: readonly Member[], { stages }: Settings): number {
+export function stageOf(members: readonly Member[], { stages }: ReleaseSettings): number {
   const namespace = members[0]?.instance.namespace ?? "";
   if (stages.length === 1 || namespace === "") return stages.length - 1;
   return Math.max(...members.flatMap(lineOf).map(({ kind }) => kind.calendar.stageOf(namespace)));

@@ -4,8 +4,8 @@ import { decide, definitionOf } from "../../../../../tests/support/one-kind.ts";
 import { nextApproval } from "../../operations/next-approval.ts";
 import type { RolloutInstance } from "../stored/instance.ts";
 import type { KindFacts } from "../stored/kind.ts";
-import { afterResume } from "../stored/resume.ts";
-import { dueTimes, findUnprovable } from "../view/forecast.ts";
+import { statusAfterResume } from "../stored/resume.ts";
+import { describeDueTimes, findUnprovableStages } from "../view/forecast.ts";
 
 const nowMs = Date.parse("2027-01-01T12:00Z");
 const stages = [
@@ -245,7 +245,7 @@ test.for(["a/1 new paused, b/1", "b/1"])(
     expect(next(given(`a/2, ${instances}`, status))).toBe("a/2");
     expect(write(given("a/1 new, b/1", status)).delayMs).toBe(60_000);
     expect(next(given("a/1 new, b/1", status))).toBe("Wait");
-    expect(next(given(instances, afterResume(status, [], true)))).toBe("b/1");
+    expect(next(given(instances, statusAfterResume(status, [], true)))).toBe("b/1");
   },
 );
 
@@ -267,7 +267,7 @@ test("approving twice does not open a second stage", () => {
 
 test("an instance says when it is due", () => {
   const { kind, status, scheduled } = write(given("a/1, a-shut/1, c/1", { stage: 1 }));
-  expect(Object.fromEntries(dueTimes(kind, status, scheduled))).toEqual({
+  expect(Object.fromEntries(describeDueTimes(kind, status, scheduled))).toEqual({
     "a-shut/1": "The update is due in the maintenance window of Namespace a-shut, which opens at 2027-01-02T02:00:00Z",
     "c/1": "The update is due in stage 3, after an approval",
   });
@@ -282,7 +282,7 @@ test.for([
   { title: "followed by no stage that it changes", instances: "a/1 paused, b/1 same", warnings: 0 },
 ] as const)("the plan warns of a stage that proves nothing: its instances are $title", ({ instances, warnings }) => {
   const { kind, scheduled } = write(given(instances));
-  expect(findUnprovable(kind, scheduled)).toEqual(Array(warnings).fill(expect.stringContaining("stage 1")));
+  expect(findUnprovableStages(kind, scheduled)).toEqual(Array(warnings).fill(expect.stringContaining("stage 1")));
 });
 
 test.for<Rule>([

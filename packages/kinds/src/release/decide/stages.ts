@@ -5,20 +5,22 @@ import { isUnderWay, type Kind, needsProof } from "../stored/kind.ts";
 import { isAffected, isSettling } from "./blame.ts";
 import { type Release, waveOf } from "./release.ts";
 import { waitSecondsOf } from "./settings.ts";
-import type { Behind, Standing } from "./standing.ts";
+import type { BehindStanding, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
-import { hasMoved, isSkippedBy, keysOf, type Member } from "./trees.ts";
-import { awaitPostponed, verifyAndBegin, verifyMoved } from "./verification-steps.ts";
-import { laggingIn } from "./waves.ts";
+import { hasMoved, isSkippedBy, type Member, memberKeysOf } from "./trees.ts";
+import { awaitPostponedVerifications, verifyAndBeginTurn, verifyMovedTrees } from "./verification-steps.ts";
+import { laggingMembersIn } from "./waves.ts";
 
 type Standings = readonly Standing[];
 
 /** The step of the first stage that has something to do. After the last stage, the release completes if it has its proofs. */
-export function takeStages(release: Release, all: Standings): Step {
+export function nextStageStep(release: Release, all: Standings): Step {
   for (const stage of release.settings.stages.keys()) {
     const standings = all.filter((each) => each.stage === stage);
     const step =
-      awaitPostponed(release, standings) ?? moveStage(release, standings, all) ?? leaveStage(release, stage, standings);
+      awaitPostponedVerifications(release, standings) ??
+      moveStage(release, standings, all) ??
+      leaveStage(release, stage, standings);
     if (step !== undefined) return { ...step, stage };
   }
   const later = all.filter((each) => each.is === "behind");
@@ -35,14 +37,14 @@ function moveStage(release: Release, standings: Standings, all: Standings): Step
   const early = release.activeKinds.map((kind) => awaitEarlyCanary(kind, release, all)).find(Boolean);
   if (early !== undefined) {
     const stalled = due.filter(({ tree }) => tree.some(({ instance }) => instance.stall)); // the release may be what they lack
-    return stalled.length === 0 ? early : verifyAndBegin(release, stalled, standings, all);
+    return stalled.length === 0 ? early : verifyAndBeginTurn(release, stalled, standings, all);
   }
   // The only tree moves at once, because the release may be what it lacks.
   const isAlone = all.length === 1 && !release.activeKinds.some(({ state }) => state.waves);
   const unproved = isAlone ? [] : release.activeKinds.filter((kind) => lacksProof(kind, standings));
   // Without this wait, trees that are just starting would count as down, and get an unproved revision unwatched.
   const settled = due.filter((each) => !each.isSettling || !wouldTry(each, unproved));
-  if (settled.length > 0) return verifyAndBegin(release, settled, standings, all);
+  if (settled.length > 0) return verifyAndBeginTurn(release, settled, standings, all);
   return { do: "wait", for: "settling", trees: due, as: "canary" };
 }
 
@@ -67,14 +69,14 @@ function hasFailedRender(member: Member): boolean {
 /** What keeps the release from going on to the next stage. One that has nobody who could prove it is passed over. */
 function leaveStage(release: Release, stage: number, standings: Standings): Step | undefined {
   const kinds = release.activeKinds.filter(
-    (kind) => isUnderWay(kind) && !kind.isSaved && !hasPassed(kind, stage, release),
+    (kind) => isUnderWay(kind) && !kind.isSaved && !hasPassedStage(kind, stage, release),
   );
   if (kinds.length === 0) return undefined;
   const unproved = kinds.filter((kind) => !hasProof(kind, standings));
   // A tree that waits for its window or an action holds up nobody once the stage is proved.
   const needed = standings
     .filter((each) => each.is === "behind")
-    .filter((each) => !comesLater(each) || wouldTry(each, unproved));
+    .filter((each) => !isAtSelfOpeningGate(each) || wouldTry(each, unproved));
   return (
     awaitGates(needed) ??
     kinds.map((kind) => awaitSteady(kind, release, standings)).find(Boolean) ??
@@ -88,7 +90,8 @@ function watch(release: Release, stage: number, standings: Standings, kinds: rea
   if (settings.isApprovedNow || !settings.hasStages) return undefined;
   const id = stageIdOf(settings.stages[stage] ?? {});
   const lost = kinds.find((kind) => kind.state.watched?.stage === id && !hasProof(kind, standings));
-  if (lost !== undefined) return { do: "wait", for: "lostProof", kind: lost, keys: keysOf(owedBy(lost, standings)) };
+  if (lost !== undefined)
+    return { do: "wait", for: "lostProof", kind: lost, keys: memberKeysOf(owedBy(lost, standings)) };
 
   const proved = kinds.filter((kind) => hasProof(kind, standings));
   // Without this, deleting the tree that has asked for the wait would end it early.
@@ -101,7 +104,7 @@ function watch(release: Release, stage: number, standings: Standings, kinds: rea
   const sinceMs = Math.max(...times);
   const untilMs = Math.ceil(sinceMs / 1000 + seconds) * 1000;
   if (untilMs > snapshot.nowMs) return { do: "wait", for: "watch", kinds: proved, sinceMs, untilMs };
-  return verifyMoved(release, standings, untilMs) ?? awaitPostponed(release, standings, untilMs);
+  return verifyMovedTrees(release, standings, untilMs) ?? awaitPostponedVerifications(release, standings, untilMs);
 }
 
 /** Without this wait, a tree that has become ready outside a watched turn would be a proof before its `minReadySeconds`. */
@@ -141,22 +144,22 @@ function demandProof(kind: Kind, release: Release, all: Standings): Step | undef
   // Without this wait, the release would stop for lack of proof although a tree at a gate will try it.
   const coming = awaitGates(all.filter((each) => each.is === "behind").filter((each) => wouldTry(each, [kind])));
   if (coming !== undefined) return coming;
-  const lost = findLost(kind, release, all);
+  const lost = findLostCanaries(kind, release, all);
   if (lost.length > 0) return { do: "stop", why: "lost", kind, keys: lost };
 
   const members = release.snapshot.forest.membersOf(kind).filter(({ leftOut }) => leftOut !== "deleted");
   const [owed, { firstTriedWhileDown: canary }] = [owedBy(kind, all), kind.state];
   // Without this, deleting the only instance that a revision has broken would make that revision stable.
-  const isCanaryGone = canary !== undefined && !keysOf(members).includes(canary.key);
+  const isCanaryGone = canary !== undefined && !memberKeysOf(members).includes(canary.key);
   if (owed.length === 0 && isCanaryGone)
     return { do: "wait", for: "proof", kind, keys: [canary.key], areDeleted: true };
   const isHarmless = owed.every(hasFailedRender) && members.some(({ instance }) => instance.isReady);
   if (owed.length === 0 || isHarmless) return undefined;
-  return { do: "wait", for: "proof", kind, keys: keysOf(owed) };
+  return { do: "wait", for: "proof", kind, keys: memberKeysOf(owed) };
 }
 
 /** The last instances that were chosen to prove a revision, and were deleted, paused or held first. */
-export function findLost(kind: Kind, { turn, snapshot }: Release, all: Standings): readonly string[] {
+export function findLostCanaries(kind: Kind, { turn, snapshot }: Release, all: Standings): readonly string[] {
   const { lost = [] } = kind.state;
   if (!lacksProof(kind, all)) return lost; // a proof may not last, so it clears nobody
   const isLost = (key: string): boolean => {
@@ -176,7 +179,7 @@ export function lacksProof(kind: Kind, standings: Standings): boolean {
 /** Whether a tree is a proof of a kind, or will be if its turn goes well. */
 export function mayProve(standing: Standing, kind: Kind): boolean {
   return standing.is === "behind"
-    ? standing.health === "ready" && laggingIn(standing, kind).some(isAffected)
+    ? standing.health === "ready" && laggingMembersIn(standing, kind).some(isAffected)
     : proves(standing, kind);
 }
 
@@ -194,7 +197,7 @@ function isWaived({ activeKinds }: Release): boolean {
 }
 
 /** Whether a kind has left a stage behind, with its proof and its `waitSeconds`. */
-export function hasPassed({ state }: Kind, stage: number, { settings }: Release): boolean {
+export function hasPassedStage({ state }: Kind, stage: number, { settings }: Release): boolean {
   return state.passed?.includes(stageIdOf(settings.stages[stage] ?? {})) === true;
 }
 
@@ -206,15 +209,15 @@ function owedBy(kind: Kind, standings: Standings): readonly Member[] {
     .filter(({ leftOut }) => leftOut !== "deleted" && leftOut !== "skipped");
 }
 
-function wouldTry({ members }: Behind, kinds: readonly Kind[]): boolean {
+function wouldTry({ members }: BehindStanding, kinds: readonly Kind[]): boolean {
   return members.some((each) => kinds.includes(each.kind) && each.leftOut === undefined && isAffected(each));
 }
 
 /** Whether a tree waits at a gate that opens by itself, so that the release may go on without it. */
-export function comesLater({ gates }: Behind): boolean {
+export function isAtSelfOpeningGate({ gates }: BehindStanding): boolean {
   return gates.some(({ is }) => is === "window" || is === "action" || is === "verification");
 }
 
-function awaitGates(trees: readonly Behind[]): Step | undefined {
+function awaitGates(trees: readonly BehindStanding[]): Step | undefined {
   return trees.length > 0 ? { do: "wait", for: "gates", trees } : undefined;
 }

@@ -4,22 +4,22 @@ import type { Turn } from "../../definition/release-record.ts";
 import { isUnderWay, type Kind } from "../stored/kind.ts";
 import { isUnproven } from "../stored/revisions.ts";
 import {
-  changeOf,
-  findBlamed,
-  findRegression,
+  findBlamedMember,
+  findRegressedVerification,
   isAffected,
   isExcused,
   isFailing,
   isSettling,
+  lastChangeOf,
   mustBeReadyAfter,
 } from "./blame.ts";
-import { comesAfter } from "./order.ts";
+import { memberComesAfter } from "./order.ts";
 import type { Release } from "./release.ts";
 import { stageOf } from "./settings.ts";
-import { type Gate, gatesOf, type Target, targetOf, targetWith } from "./target.ts";
+import { closedGatesOf, type Gate, type TreeTarget, treeTargetOf, treeTargetWith } from "./target.ts";
 import { hasMoved, isDown, isOutOfService, lostRightsIn, type Member, membersWhere, type Tree } from "./trees.ts";
 import { type MemberVerification, regressionsOf } from "./verification-results.ts";
-import { isPassed, type Round, roundAfter, roundBefore } from "./verification-rounds.ts";
+import { isRoundPassed, type Round, roundAfterMove, roundBeforeTurn } from "./verification-rounds.ts";
 
 interface Placed {
   readonly tree: Tree;
@@ -32,9 +32,9 @@ interface Placed {
 }
 
 /** The tree has yet to take its turn. */
-export interface Behind extends Placed {
+export interface BehindStanding extends Placed {
   readonly is: "behind";
-  readonly target: Target;
+  readonly target: TreeTarget;
   /** How the tree is now. It is `broken` only if a revision of one of this release's kinds is to blame. */
   readonly health: Turn["health"];
   /** The kind of another release that is to blame. */
@@ -45,7 +45,7 @@ export interface Behind extends Placed {
 }
 
 /** The tree is taking its turn. */
-export interface Moving extends Placed {
+export interface MovingStanding extends Placed {
   readonly is: "moving";
   /** The members that have been told to move. */
   readonly wave: readonly Member[];
@@ -58,7 +58,7 @@ export interface Moving extends Placed {
 }
 
 /** The tree has the release, and is down or fails a verification. */
-export interface Failed extends Placed {
+export interface FailedStanding extends Placed {
   readonly is: "failed";
   /** `edit` is a tenant's edit after the tree was ready with the release. `own` is any other cause, such as another release. */
   readonly blame: "revision" | "edit" | "own" | "excused";
@@ -71,11 +71,11 @@ export interface Failed extends Placed {
 
 export type Standing =
   | (Placed & { readonly is: "leftOut" })
-  | Behind
-  | Moving
+  | BehindStanding
+  | MovingStanding
   /** The tree has the release, and is ready. Once its verifications have passed, it proves the kinds that have changed it. */
   | (Placed & { readonly is: "updated"; readonly proves: readonly Kind[] })
-  | Failed;
+  | FailedStanding;
 
 export function standingOf(tree: Tree, release: Release): Standing {
   const members = membersWhere(tree, ({ kind }) => release.activeKinds.includes(kind));
@@ -83,22 +83,22 @@ export function standingOf(tree: Tree, release: Release): Standing {
   if (members.every(({ leftOut }) => leftOut !== undefined)) return { is: "leftOut", ...placed };
   const underWay = moving(placed, release) ?? behind(placed, release);
   if (underWay !== undefined) return underWay;
-  const round = roundAfter(tree, members, release);
+  const round = roundAfterMove(tree, members, release);
   const moved = round === undefined ? placed : { ...placed, round };
   return failed(moved, release) ?? updated(moved);
 }
 
-function moving(placed: Placed, release: Release): Moving | undefined {
+function moving(placed: Placed, release: Release): MovingStanding | undefined {
   const { tree, members } = placed;
   const { turn } = release;
   const wave = members.filter((each) => release.wave.has(each));
   if (turn === undefined || wave.length === 0) return undefined;
   // Without the stable kinds, a member that has appeared just before the turn would leave its tree with half of a release.
   const kinds = release.activeKinds.filter((kind) => turn.target.includes(kind.name) || !isUnderWay(kind));
-  const target = targetWith(kinds, tree, false);
+  const target = treeTargetWith(kinds, tree, false);
   if (target.lagging.length === 0 && wave.some(isEdited)) return undefined;
   // A turn outlasts its window. Without an end at the other gates, it would disturb a restore or pass a new approval.
-  const endsEarly = gatesOf(tree, target, release).some(
+  const endsEarly = closedGatesOf(tree, target, release).some(
     ({ is }) => is === "action" || (is === "approval" && !turn.isUrgent),
   );
   const lagging = endsEarly ? [] : target.lagging.filter((each) => !release.wave.has(each));
@@ -112,13 +112,13 @@ function moving(placed: Placed, release: Release): Moving | undefined {
 }
 
 /** How far one tree has come in its turn. */
-interface Progress extends Pick<Moving, "tree" | "wave" | "lagging"> {
+interface Progress extends Pick<MovingStanding, "tree" | "wave" | "lagging"> {
   readonly health: Turn["health"];
   /** The members of the wave that have to become ready. */
   readonly watched: readonly Member[];
 }
 
-type Waiting = Pick<Moving, "awaited" | "stalled">;
+type Waiting = Pick<MovingStanding, "awaited" | "stalled">;
 
 /** First, the members of the wave have to take their revisions and become ready. */
 function awaitMoved({ health, wave, watched, lagging }: Progress, { snapshot }: Release): Waiting | undefined {
@@ -131,7 +131,9 @@ function awaitMoved({ health, wave, watched, lagging }: Progress, { snapshot }: 
   const awaitsFix = (each: Member): boolean =>
     hasStalled(each) && others(each, lagging).some(({ kind, instance }) => isUnproven(instance.revision, kind));
   const mayRecover = (each: Member): boolean =>
-    others(each, wave).some((other) => each.children.some(isDown) || (comesAfter(other, each) && !hasStalled(other)));
+    others(each, wave).some(
+      (other) => each.children.some(isDown) || (memberComesAfter(other, each) && !hasStalled(other)),
+    );
   // Without this, a parent that needs a lagging child's new code would keep that child from getting it.
   const nestsLagging = (each: Member): boolean => lagging.some(({ ancestors }) => ancestors.includes(each));
   const isJudged = (each: Member): boolean => watched.includes(each) && !awaitsFix(each) && !nestsLagging(each);
@@ -171,25 +173,25 @@ function findRecovering(
   if (!isTried || (turn?.sinceMs ?? 0) + settings.deadlineSeconds * 1000 <= snapshot.nowMs) return [];
   const causes = tree.filter((each) => isDown(each) && !each.children.some(isDown));
   const mayRecover = (each: Member): boolean =>
-    each.instance.stall === undefined || (!wave.includes(each) && wave.some((moved) => comesAfter(each, moved)));
+    each.instance.stall === undefined || (!wave.includes(each) && wave.some((moved) => memberComesAfter(each, moved)));
   return causes.every(mayRecover) ? causes : [];
 }
 
-function behind(placed: Placed, release: Release): Behind | undefined {
+function behind(placed: Placed, release: Release): BehindStanding | undefined {
   const { tree, members, stage } = placed;
-  const target = targetOf(tree, release);
+  const target = treeTargetOf(tree, release);
   if (target.lagging.length === 0) return undefined;
   // Without this, a tree that half of the release has broken would only be behind, and the release would go on to others.
   const hasFailedHalfway = !target.isUrgent && members.some((each) => isDown(each) && isFailing(each));
   if (hasFailedHalfway) return undefined;
-  const blamed = findBlamed(tree)?.kind;
+  const blamed = findBlamedMember(tree)?.kind;
   const isOwn = blamed !== undefined && release.kinds.includes(blamed);
   // A member whose code is no longer served is watched like a ready one, if this turn replaces that code.
   const staysDown = (each: Member): boolean =>
     isOutOfService(each) || lostRightsIn(each).some((one) => !target.lagging.includes(one));
   const health = isOwn ? "broken" : blamed !== undefined || tree.some(staysDown) ? "down" : "ready";
-  const round = roundBefore(tree, target, release);
-  const gates = gatesOf(tree, target, release);
+  const round = roundBeforeTurn(tree, target, release);
+  const gates = closedGatesOf(tree, target, release);
   // As with a window, neither `--now` nor a stalled tree waits for a run that has had no result.
   const mayWait = !release.settings.isApprovedNow && tree.every(({ instance }) => instance.stall === undefined);
   const verification = mayWait ? round?.verifications.find(({ postponed }) => postponed) : undefined;
@@ -207,16 +209,16 @@ function behind(placed: Placed, release: Release): Behind | undefined {
   };
 }
 
-function failed(placed: Placed, release: Release): Failed | undefined {
+function failed(placed: Placed, release: Release): FailedStanding | undefined {
   const { tree, members } = placed;
   const down =
     tree.find(isDown) ?? (tree[0].ancestors.length > 0 ? members.flatMap(mustBeReadyAfter).find(isDown) : undefined);
   const [regression] = regressionsOf(tree);
   const hurt = down ?? regression?.member;
   if (hurt === undefined) return undefined;
-  const blaming = (blame: Failed["blame"], member: Member): Failed => {
+  const blaming = (blame: FailedStanding["blame"], member: Member): FailedStanding => {
     const unready = mustBeReadyAfter(member).find(isDown);
-    const verification = unready === undefined ? (findRegression(member) ?? regression) : undefined;
+    const verification = unready === undefined ? (findRegressedVerification(member) ?? regression) : undefined;
     // Without this, a verification would fail while the tree is down, and stop the release although the tree recovers.
     const recoversFirst = unready !== undefined && blame !== "own";
     const round = recoversFirst ? undefined : placed.round;
@@ -231,7 +233,7 @@ function failed(placed: Placed, release: Release): Failed | undefined {
     };
   };
   if (isExcused(tree)) return blaming("excused", hurt);
-  const blamed = findBlamed(tree);
+  const blamed = findBlamedMember(tree);
   // Without this, the fault of another release would stop this one, which may carry a fix.
   const isOthersFault = blamed !== undefined && !release.kinds.includes(blamed.kind);
   if (isOthersFault) return blaming("own", hurt);
@@ -245,11 +247,11 @@ function failed(placed: Placed, release: Release): Failed | undefined {
 
 function updated(placed: Placed): Standing {
   const proves = placed.members.filter((each) => hasMoved(each) && isAffected(each)).map(({ kind }) => kind);
-  return { is: "updated", ...placed, proves: isPassed(placed.round) ? proves : [] };
+  return { is: "updated", ...placed, proves: isRoundPassed(placed.round) ? proves : [] };
 }
 
 function isEdited(member: Member): boolean {
-  return changeOf(member)?.state === "Edited";
+  return lastChangeOf(member)?.state === "Edited";
 }
 
 function wasWorking({ instance: { change } }: Member): boolean {

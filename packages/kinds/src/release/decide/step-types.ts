@@ -4,7 +4,7 @@ import type { Turn } from "../../definition/release-record.ts";
 import type { Kind } from "../stored/kind.ts";
 import type { ArrivalWait } from "./arrival.ts";
 import type { Halt, Pause } from "./halts.ts";
-import type { Behind, Failed, Moving, Standing } from "./standing.ts";
+import type { BehindStanding, FailedStanding, MovingStanding, Standing } from "./standing.ts";
 import type { Member } from "./trees.ts";
 import type { MemberVerification } from "./verification-results.ts";
 import type { Round } from "./verification-rounds.ts";
@@ -22,7 +22,7 @@ type Decision =
       readonly do: "move";
       readonly members: readonly Member[];
       readonly turn: Turn;
-      readonly begins?: readonly Behind[];
+      readonly begins?: readonly BehindStanding[];
     }
   /** Leave out instances that were down already, and do not report. */
   | { readonly do: "skip"; readonly members: readonly Member[] }
@@ -31,27 +31,27 @@ type Decision =
   /** The stop is stored on `kind`, and halts the others. */
   | ({ readonly do: "stop"; readonly kind: Kind } & Stop)
   /** The revisions become stable. The trees in `later` follow when their gates open. */
-  | { readonly do: "complete"; readonly later: readonly Behind[] };
+  | { readonly do: "complete"; readonly later: readonly BehindStanding[] };
 
 type Wait =
   | ArrivalWait
   | Halt
   | Pause
   /** The trees of the turn have to move and become ready, and then to stay so. */
-  | { readonly for: "wave"; readonly trees: readonly Moving[] }
+  | { readonly for: "wave"; readonly trees: readonly MovingStanding[] }
   | { readonly for: "minReady"; readonly sinceMs: number; readonly seconds: number }
   /** These trees run their verifications. With `dueMs`, they are those of the next turn. */
   | { readonly for: "verification"; readonly rounds: readonly Round[]; readonly dueMs?: number }
   /** These trees have moved, and their verifications cannot run. */
   | { readonly for: "postponed"; readonly rounds: readonly Round[] }
   /** Trees of earlier turns are down. */
-  | { readonly for: "outage"; readonly trees: readonly Failed[] }
+  | { readonly for: "outage"; readonly trees: readonly FailedStanding[] }
   /** A new leader has yet to look at the trees of earlier turns. */
   | { readonly for: "firstLook" }
   /** Skipped instances are on their way back to the stable revision. */
   | { readonly for: "return" }
   /** Each of these trees is at a gate. */
-  | { readonly for: "gates"; readonly trees: readonly Behind[] }
+  | { readonly for: "gates"; readonly trees: readonly BehindStanding[] }
   /** Time will tell whether these trees need a `fix`, can be the `canary`, or are a `proof`. */
   | { readonly for: "settling"; readonly trees: readonly Standing[]; readonly as: "fix" | "canary" | "proof" }
   /** The `waitSeconds` of the stage, in which these kinds have a proof. */
@@ -63,9 +63,9 @@ type Wait =
   | { readonly for: "release"; readonly kind: Kind };
 
 export type Stop =
-  | { readonly why: "stalled"; readonly trees: readonly Moving[] }
-  | { readonly why: "late"; readonly trees: readonly Moving[]; readonly seconds: number }
-  | { readonly why: "outage"; readonly trees: readonly Failed[] }
+  | { readonly why: "stalled"; readonly trees: readonly MovingStanding[] }
+  | { readonly why: "late"; readonly trees: readonly MovingStanding[]; readonly seconds: number }
+  | { readonly why: "outage"; readonly trees: readonly FailedStanding[] }
   /** The verification has failed after the member had moved. */
   | {
       readonly why: "verification";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { type Rule, secondsAgo, stepIn } from "../../../../../tests/support/nested-kinds.ts";
 import { decide, definitionOf, instance } from "../../../../../tests/support/one-kind.ts";
-import { statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf } from "../../definition/definition-status.ts";
 import { kindStatusOf } from "../view/kind-status.ts";
 
 const given = (instances: readonly string[], stored = {}) => ({
@@ -342,7 +342,7 @@ describe("the waves that are announced are those that run", () => {
       const conditions = [
         { type: "Ready", status: "False", reason: "RollingOut", observedGeneration: definition.metadata.generation },
       ];
-      const reported = { ...definition, status: { ...statusOf(definition), conditions } };
+      const reported = { ...definition, status: { ...definitionStatusOf(definition), conditions } };
       const { kind, scheduled } = decide({ definition: reported, instances: facts.instances });
       const { wave } = kindStatusOf(kind, scheduled);
       expect(wave).toMatchObject({ number: index + 1, of: sizes.length });

@@ -2,17 +2,17 @@
 
 import { byCodeUnit } from "@slipway/objects";
 import type { Turn } from "../../definition/release-record.ts";
-import { isStopped, isUnderWay, needsProof } from "../stored/kind.ts";
-import { changeOf, isRecovering } from "./blame.ts";
+import { isKindStopped, isUnderWay, needsProof } from "../stored/kind.ts";
+import { isRecovering, lastChangeOf } from "./blame.ts";
 import { triedChangesIn } from "./changes.ts";
 import { findHalt, findPause } from "./halts.ts";
 import type { Release } from "./release.ts";
-import { hasPassed, lacksProof, takeStages } from "./stages.ts";
-import type { Behind, Failed, Moving, Standing } from "./standing.ts";
+import { hasPassedStage, lacksProof, nextStageStep } from "./stages.ts";
+import type { BehindStanding, FailedStanding, MovingStanding, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
 import { mayBeUrgent } from "./target.ts";
 import { hasMoved, isDown, lags, type Member } from "./trees.ts";
-import { stopAtFailure, verifyMoved } from "./verification-steps.ts";
+import { stopAtFailedVerification, verifyMovedTrees } from "./verification-steps.ts";
 import { beginTurn, continueTurn } from "./waves.ts";
 
 /** The time that an instance gets for a pass, on top of its own deadline. */
@@ -31,11 +31,19 @@ export function nextStep(release: Release, standings: readonly Standing[]): Step
   return awaitFirstLook(release, step) ?? step;
 }
 
-/** A turn that has begun goes on whatever earlier ones do, because its trees may not work with half of the release. */
-function withinTurn(release: Release, turn: Turn, moving: readonly Moving[], standings: readonly Standing[]): Step {
+/**
+ * The next step within a turn. A turn that has begun goes on whatever earlier ones do, because its trees may not work with half of
+ * the release.
+ */
+function withinTurn(
+  release: Release,
+  turn: Turn,
+  moving: readonly MovingStanding[],
+  standings: readonly Standing[],
+): Step {
   const found = findHalt(release);
   // Without this exception, the trouble of another release would leave a tree with half of this one.
-  const endsTurnFirst = found && !release.kinds.includes(found.by) && !release.activeKinds.some(isStopped);
+  const endsTurnFirst = found && !release.kinds.includes(found.by) && !release.activeKinds.some(isKindStopped);
   const halt = endsTurnFirst ? undefined : found;
   if (halt && !passesHalt(release, standings)) return halt;
   const lastMoved = release.activeKinds.filter(({ name }) => turn.moved.includes(name));
@@ -61,21 +69,21 @@ function betweenTurns(release: Release, standings: readonly Standing[]): Step {
   const mayPause = standings.some(({ is }) => is === "behind");
   return (
     check(release) ??
-    stopAtFailure(release, standings) ??
+    stopAtFailedVerification(release, standings) ??
     awaitOutage(release, standings, urgent) ??
     awaitMinReady(release, lastTurn, release.settings.minReadySeconds) ??
-    (verifies ? verifyMoved(release, standings) : undefined) ??
+    (verifies ? verifyMovedTrees(release, standings) : undefined) ??
     checkUnknown(release, urgent) ??
     beginUrgentTurn(release, standings, urgent) ??
     halt ??
     (mayPause ? findPause(release) : undefined) ??
-    takeStages(release, standings)
+    nextStageStep(release, standings)
   );
 }
 
 /** An urgent target passes a halt, or a broken tree could not get its fix. Nothing passes the release's own stop. */
 function passesHalt(release: Release, standings: readonly Standing[]): boolean {
-  return !release.activeKinds.some(isStopped) && (isUrgentTurn(release) || urgentAmong(standings).length > 0);
+  return !release.activeKinds.some(isKindStopped) && (isUrgentTurn(release) || urgentAmong(standings).length > 0);
 }
 
 function isUrgentTurn(release: Release): boolean {
@@ -84,7 +92,7 @@ function isUrgentTurn(release: Release): boolean {
   return activeKinds.every((each) => !turn.target.includes(each.name) || mayBeUrgent(each, release));
 }
 
-function urgentAmong(standings: readonly Standing[]): readonly Behind[] {
+function urgentAmong(standings: readonly Standing[]): readonly BehindStanding[] {
   return standings.filter((each) => each.is === "behind").filter(({ target }) => target.isUrgent);
 }
 
@@ -97,8 +105,11 @@ function check({ activeKinds, snapshot }: Release): Step | undefined {
   return undefined;
 }
 
-/** Without this check, a leader cannot tell what the revision changes in instances that are new, edited, held or checked by another leader. */
-function checkUnknown({ activeKinds, snapshot }: Release, urgent: readonly Behind[]): Step | undefined {
+/**
+ * Asks for a check where this leader cannot tell what the revision changes: in instances that are new, edited, held or checked by
+ * another leader.
+ */
+function checkUnknown({ activeKinds, snapshot }: Release, urgent: readonly BehindStanding[]): Step | undefined {
   // A return and a save have nothing to prove, so they do not wait for it.
   for (const kind of urgent.length > 0 ? activeKinds.filter(needsProof) : activeKinds) {
     const keys = snapshot.forest
@@ -111,7 +122,7 @@ function checkUnknown({ activeKinds, snapshot }: Release, urgent: readonly Behin
 }
 
 /** A wave that stalls or runs out of time stops the release. Trees that were down already hold up nothing, and are skipped. */
-function awaitWave({ turn, settings, snapshot }: Release, moving: readonly Moving[]): Step | undefined {
+function awaitWave({ turn, settings, snapshot }: Release, moving: readonly MovingStanding[]): Step | undefined {
   const stalled = moving.find((each) => each.stalled !== undefined);
   const trees = moving.filter(({ awaited }) => awaited.length > 0);
   if (stalled)
@@ -122,7 +133,7 @@ function awaitWave({ turn, settings, snapshot }: Release, moving: readonly Movin
       trees: [stalled, ...trees.filter((each) => each !== stalled)],
     };
   // Without this exception, a tree would wait for a shared ancestor that is down until another tree of the turn goes on.
-  const waitsOutside = ({ tree, awaited, lagging }: Moving): boolean =>
+  const waitsOutside = ({ tree, awaited, lagging }: MovingStanding): boolean =>
     lagging.length === 0 && awaited.every((each) => each.tree !== tree);
   if (trees[0] === undefined || (trees.length < moving.length && trees.every(waitsOutside))) return undefined;
 
@@ -140,11 +151,14 @@ function awaitWave({ turn, settings, snapshot }: Release, moving: readonly Movin
 }
 
 /** The member of a wave that a stop names: the one that is down, or else the outermost, which tenants know. */
-export function memberNamedByStop({ wave, stalled, awaited }: Moving): Member {
+export function memberNamedByStop({ wave, stalled, awaited }: MovingStanding): Member {
   return wave.find((each) => each === (stalled ?? awaited[0])) ?? (wave[0] as Member); // no moving tree has an empty wave
 }
 
-/** Without this wait, a revision whose pods fail shortly after they were ready would reach the next wave. */
+/**
+ * Waits until a wave has been ready for `minReadySeconds`. Otherwise a revision whose pods fail shortly after they were ready would
+ * reach the next wave.
+ */
 function awaitMinReady(
   { activeKinds, turn, snapshot, wave }: Release,
   members: readonly Member[],
@@ -167,9 +181,13 @@ function awaitMinReady(
 }
 
 /** Trees of earlier turns that are down hold up the release, and stop it at the deadline. */
-function awaitOutage(release: Release, standings: readonly Standing[], urgent: readonly Behind[]): Step | undefined {
+function awaitOutage(
+  release: Release,
+  standings: readonly Standing[],
+  urgent: readonly BehindStanding[],
+): Step | undefined {
   const { nowMs, informedMs = 0 } = release.snapshot;
-  const sinceOf = ({ cause, verification }: Failed): number =>
+  const sinceOf = ({ cause, verification }: FailedStanding): number =>
     Math.min(verification?.after?.endMs ?? cause.instance.downSinceMs ?? nowMs, nowMs);
   const failed = standings
     .filter((each) => each.is === "failed")
@@ -181,11 +199,14 @@ function awaitOutage(release: Release, standings: readonly Standing[], urgent: r
   const tolerated = Math.floor(standings.filter(({ members }) => members.some(hasMoved)).length / movedPerDown);
   // No tree is tolerated that an abandoned revision has broken, or a fix that does not work would reach others.
   const tooMany = blamed.filter(
-    ({ member }, index) => index >= tolerated || isRecovering(changeOf(member), member.kind),
+    ({ member }, index) => index >= tolerated || isRecovering(lastChangeOf(member), member.kind),
   );
   // An edit clears the revision only once another tree of the stage has proved it. Until then, the next try could take two down.
-  const isUnproved = ({ member: { kind }, stage }: Failed): boolean =>
-    lacksProof(kind, hasPassed(kind, stage, release) ? standings : standings.filter((each) => each.stage === stage));
+  const isUnproved = ({ member: { kind }, stage }: FailedStanding): boolean =>
+    lacksProof(
+      kind,
+      hasPassedStage(kind, stage, release) ? standings : standings.filter((each) => each.stage === stage),
+    );
   const doubted = failed.filter((each) => each.blame === "edit" && isUnproved(each));
   const first = tooMany[0] ?? doubted[0];
   if (first === undefined) return undefined;
@@ -201,7 +222,7 @@ function awaitOutage(release: Release, standings: readonly Standing[], urgent: r
 function beginUrgentTurn(
   release: Release,
   standings: readonly Standing[],
-  urgent: readonly Behind[],
+  urgent: readonly BehindStanding[],
 ): Step | undefined {
   if (urgent.length === 0) return undefined;
   const due = urgent.filter((each) => !mayRecoverAlone(each));
@@ -209,15 +230,21 @@ function beginUrgentTurn(
   return beginTurn(release, due, standings, triedChangesIn(release, standings));
 }
 
-/** Without this wait, a mere restart would take a tree past an approval or a window, or into another release. */
-function mayRecoverAlone({ isSettling, target, gates, brokenBy }: Behind): boolean {
+/**
+ * Whether a tree first gets time to recover by itself. Without this wait, a mere restart would take a tree past an approval or a
+ * window, or into another release.
+ */
+function mayRecoverAlone({ isSettling, target, gates, brokenBy }: BehindStanding): boolean {
   if (!isSettling) return false;
   if (brokenBy) return target.lagging.some(({ kind }) => !kind.isSaved);
   const isGated = gates.some(({ is }) => is === "approval" || is === "window");
   return isGated && target.lagging.some(({ kind }) => needsProof(kind));
 }
 
-/** Without this wait, a new leader would go on by old statuses, although trees have gone down while there was no leader. */
+/**
+ * Waits until a new leader has looked at the trees of earlier turns. Their statuses may be old, and hide that they have gone down
+ * while there was no leader.
+ */
 function awaitFirstLook({ snapshot, activeKinds }: Release, step: Step): Step | undefined {
   const { nowMs, informedMs = 0 } = snapshot;
   if (informedMs <= nowMs || !activeKinds.some(({ state }) => state.waves)) return undefined;

@@ -1,16 +1,16 @@
 /** Which revisions a release has for a tree, and what the tree has to wait for before it takes them. */
 
 import type { RunningAction } from "../stored/instance.ts";
-import { isPaused, isStopped, isUnderWay, type Kind } from "../stored/kind.ts";
+import { isKindPaused, isKindStopped, isUnderWay, type Kind } from "../stored/kind.ts";
 import { isUnproven } from "../stored/revisions.ts";
-import { findBlamed } from "./blame.ts";
-import { findUndone } from "./halts.ts";
+import { findBlamedMember } from "./blame.ts";
+import { findUndoneKinds } from "./halts.ts";
 import type { Release } from "./release.ts";
 import { type AwaitedApproval, approvalsAwaitedBy } from "./settings.ts";
 import { lags, lostRightsIn, type Member, membersWhere, type Tree } from "./trees.ts";
 import type { MemberVerification } from "./verification-results.ts";
 
-export interface Target {
+export interface TreeTarget {
   /** The kinds whose latest revisions the tree takes in one turn. */
   readonly kinds: readonly Kind[];
   /** The members that lack those revisions. */
@@ -19,17 +19,17 @@ export interface Target {
   readonly isUrgent: boolean;
 }
 
-/** A tree takes all of a release. An urgent target leaves out the kinds that have to wait. */
-export function targetOf(tree: Tree, release: Release): Target {
+/** What a tree takes in its turn: all of the release, except that an urgent target leaves out the kinds that have to wait. */
+export function treeTargetOf(tree: Tree, release: Release): TreeTarget {
   const { activeKinds } = release;
-  const whole = targetWith(activeKinds, tree, false);
+  const whole = treeTargetWith(activeKinds, tree, false);
   if (whole.lagging.length === 0 || findAction(tree) !== undefined) return whole;
   const returns = activeKinds.some(({ state }) => state.isReturn) && mayReturnAtOnce(whole.lagging);
   const urgent = needsFix(tree, release)
     ? activeKinds
     : activeKinds.filter((kind) => kind.isSaved || (returns && !isUnderWay(kind)));
   if (urgent.length === 0) return whole;
-  const target = targetWith(
+  const target = treeTargetWith(
     urgent.filter((kind) => mayBeUrgent(kind, release)),
     tree,
     true,
@@ -37,7 +37,7 @@ export function targetOf(tree: Tree, release: Release): Target {
   return target.lagging.length > 0 ? target : whole;
 }
 
-export function targetWith(kinds: readonly Kind[], tree: Tree, isUrgent: boolean): Target {
+export function treeTargetWith(kinds: readonly Kind[], tree: Tree, isUrgent: boolean): TreeTarget {
   return { kinds, lagging: membersWhere(tree, (each) => kinds.includes(each.kind) && lags(each)), isUrgent };
 }
 
@@ -52,16 +52,19 @@ function mayReturnAtOnce(lagging: readonly Member[]): boolean {
 
 /** Any release may be the fix for a broken tree, unless the tree is only halfway through the turn of another. */
 function needsFix(tree: Tree, { snapshot, kinds }: Release): boolean {
-  if (findBlamed(tree) === undefined) return false;
+  if (findBlamedMember(tree) === undefined) return false;
   const other = snapshot.taken.get(tree);
   if (other === undefined || kinds.includes(other)) return true;
   return !tree.some((each) => lags(each) && (each.kind === other || other.state.turn?.target.includes(each.kind.name)));
 }
 
-/** An urgent target waits for an undo, and for a pause of this very release. It passes a pause that the release has inherited. */
+/**
+ * Whether a kind may be part of an urgent target. An urgent target waits for an undo, and for a pause of this very release. It
+ * passes a pause that the release has inherited.
+ */
 export function mayBeUrgent(kind: Kind, release: Release): boolean {
   const isPausedNow = release.activeKinds.some(({ state, latest }) => state.paused === latest);
-  return (kind.isSaved || !isPausedNow) && findUndone(kind, release).length === 0;
+  return (kind.isSaved || !isPausedNow) && findUndoneKinds(kind, release).length === 0;
 }
 
 /** What one tree waits for. */
@@ -73,11 +76,11 @@ export type Gate =
   | { readonly is: "pause"; readonly kind: Kind }
   /** The tree has to take another release first. */
   | { readonly is: "release"; readonly kind: Kind }
-  /** A run before its turn has had no result, and is being repeated. */
+  /** A verification before the tree's turn has had no result, and is being repeated. */
   | { readonly is: "verification"; readonly verification: MemberVerification };
 
 /** The gates that are closed, in the order of {@link Gate}. The standing adds that of a verification. */
-export function gatesOf(tree: Tree, { lagging }: Target, release: Release): readonly Gate[] {
+export function closedGatesOf(tree: Tree, { lagging }: TreeTarget, release: Release): readonly Gate[] {
   const gates: Gate[] = [];
   const approvals = release.settings.hasStages ? lagging.flatMap(approvalsAwaitedBy) : [];
   if (approvals.length > 0) gates.push({ is: "approval", approvals });
@@ -91,7 +94,7 @@ export function gatesOf(tree: Tree, { lagging }: Target, release: Release): read
   const action = findAction(tree);
   if (action !== undefined) gates.push({ is: "action", action });
 
-  const paused = lagging.flatMap(({ ancestors }) => ancestors).find((each) => isPaused(each.kind));
+  const paused = lagging.flatMap(({ ancestors }) => ancestors).find((each) => isKindPaused(each.kind));
   if (paused !== undefined) gates.push({ is: "pause", kind: paused.kind });
 
   const earlier = findEarlier(tree, lagging, release);
@@ -128,7 +131,7 @@ function innerGoesFirst({ kind, instance: { revision } }: Member, outer: readonl
 
 /** Without this rule, new code would meet a parent or a sibling that has yet to catch up with its stable revision. */
 function missedGoesFirst({ kind }: Member, lagging: readonly Member[]): boolean {
-  const isHalted = isStopped(kind) || isPaused(kind) || kind.state.undone !== undefined;
+  const isHalted = isKindStopped(kind) || isKindPaused(kind) || kind.state.undone !== undefined;
   if (isUnderWay(kind) || isHalted) return false;
   return lagging.every((each) => isUnderWay(each.kind) && each.instance.revision === each.kind.stable);
 }

@@ -3,12 +3,12 @@
 import type { Turn } from "../../definition/release-record.ts";
 import type { TreeNote } from "../../record/revision-change.ts";
 import type { Kind } from "../stored/kind.ts";
-import { findBlamed } from "./blame.ts";
+import { findBlamedMember } from "./blame.ts";
 import { revisionInTree } from "./newcomers.ts";
-import type { Scheduled } from "./schedule.ts";
+import type { ScheduledRelease } from "./schedule.ts";
 import { isDown, type Member, type Tree } from "./trees.ts";
 
-/** The answers for the instances of one kind, as of the last step of its release. */
+/** What a pass over an instance of one kind can ask about its tree, as of the last step of the kind's release. */
 export interface TreeView {
   /** What an instance stores about its tree when it changes its revision. `undefined` if it cannot be in a tree of several. */
   noteOf(key: string): TreeNote | undefined;
@@ -16,8 +16,8 @@ export interface TreeView {
   revisionOfNew(parentId: string, namespace: string): string | undefined;
 }
 
-/** Nothing is worked out until a pass asks. */
-export function treeViewOf(kind: Kind, scheduled: Scheduled): TreeView {
+/** The {@link TreeView} for a kind's instances. Nothing is worked out until a pass asks. */
+export function treeViewOf(kind: Kind, scheduled: ScheduledRelease): TreeView {
   const { forest } = scheduled.release.snapshot;
   return {
     noteOf(key) {
@@ -36,7 +36,7 @@ export function treeViewOf(kind: Kind, scheduled: Scheduled): TreeView {
   };
 }
 
-function turnOf(tree: Tree, { release, step }: Scheduled): Turn | undefined {
+function turnOf(tree: Tree, { release, step }: ScheduledRelease): Turn | undefined {
   if (step.do === "move" && step.members.some((each) => each.tree === tree)) return step.turn;
   const isMoving = step.do === "move" || (step.do === "wait" && (step.for === "wave" || step.for === "minReady"));
   return isMoving && tree.some((each) => release.wave.has(each)) ? release.turn : undefined;
@@ -44,11 +44,11 @@ function turnOf(tree: Tree, { release, step }: Scheduled): Turn | undefined {
 
 const words = { ready: "Ready", down: "Down", broken: "Broken" } as const;
 
-function noteOf({ kind, tree, ancestors }: Member, scheduled: Scheduled): TreeNote {
+function noteOf({ kind, tree, ancestors }: Member, scheduled: ScheduledRelease): TreeNote {
   const turn = turnOf(tree, scheduled);
   const { activeKinds, kinds } = scheduled.release;
   // An undo and a skip move instances outside any turn.
-  const blamed = findBlamed(tree)?.kind;
+  const blamed = findBlamedMember(tree)?.kind;
   const present = blamed && kinds.includes(blamed) ? "broken" : tree.some(isDown) ? "down" : "ready";
   const was = words[turn?.health ?? present];
   const others = activeKinds.filter((each) => each !== kind && turn?.target.includes(each.name));

@@ -1,7 +1,7 @@
 /** A tree is an instance that somebody has ordered, with all that it nests in its namespace. A lone instance is a tree of one. */
 
 import { byCodeUnit } from "@slipway/objects";
-import { parseKey } from "../../definition/names.ts";
+import { parseInstanceKey } from "../../definition/names.ts";
 import { instanceIdOf } from "../../record/parent.ts";
 import type { RolloutInstance } from "../stored/instance.ts";
 import { isUnderWay, type Kind } from "../stored/kind.ts";
@@ -37,7 +37,7 @@ export function membersWhere(tree: Tree, test: (member: Member) => boolean): rea
   return tree.every(test) ? tree : tree.filter(test);
 }
 
-/** An id is a hash, and most instances are the same from one step to the next. */
+/** Caches the id of each instance. An id is a hash, and most instances are the same from one step to the next. */
 const ids = new WeakMap<RolloutInstance, string>();
 
 /** The instances of some linked kinds. */
@@ -91,7 +91,7 @@ export class Forest {
     }
     parent?.children.push(member);
     if (kind.nested.length > 0) {
-      const id = ids.get(instance) ?? instanceIdOf(parseKey(instance.key), kind.name);
+      const id = ids.get(instance) ?? instanceIdOf(parseInstanceKey(instance.key), kind.name);
       ids.set(instance, id);
       this.#parents.set(id, member);
     }
@@ -111,7 +111,7 @@ export class Forest {
 
 type OfKind = Pick<Member, "kind" | "instance">;
 
-/** An instance is deleted, paused or held with any of its ancestors. */
+/** Why a member is left out, if it is. An instance is deleted, paused or held with any of its ancestors. */
 function whyLeftOut(member: OfKind, ancestors: readonly OfKind[]): LeftOut | undefined {
   const line = [member, ...ancestors];
   const holds = ({ kind, instance }: OfKind): boolean | undefined =>
@@ -175,11 +175,11 @@ export function isOutOfService(member: Member): boolean {
 }
 
 /** The members that are down for a cause of their own, and not because of what they nest. */
-export function causesIn(tree: Tree): readonly Member[] {
+export function rootCausesIn(tree: Tree): readonly Member[] {
   return tree.filter((each) => isDown(each) && !each.children.some((child) => child.tree === tree && isDown(child)));
 }
 
 /** The keys of these members, sorted. */
-export function keysOf(members: readonly Member[]): readonly string[] {
+export function memberKeysOf(members: readonly Member[]): readonly string[] {
   return members.map(({ instance }) => instance.key).sort(byCodeUnit);
 }

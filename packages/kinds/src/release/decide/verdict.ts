@@ -1,15 +1,15 @@
 /** Sums up each tree's standing for those who look at a release, also once that is complete or undone. */
 
 import type { Kind } from "../stored/kind.ts";
-import { isStopped } from "../stored/kind.ts";
-import { changeOf, findBlamed } from "./blame.ts";
+import { isKindStopped } from "../stored/kind.ts";
+import { findBlamedMember, lastChangeOf } from "./blame.ts";
 import { whyReturning } from "./return.ts";
-import type { Scheduled } from "./schedule.ts";
-import { settingsOf } from "./settings.ts";
+import type { ScheduledRelease } from "./schedule.ts";
+import { releaseSettingsOf } from "./settings.ts";
 import type { Standing } from "./standing.ts";
 import { standingOf } from "./standing.ts";
 import type { Member, Tree } from "./trees.ts";
-import { causesIn } from "./trees.ts";
+import { rootCausesIn } from "./trees.ts";
 import type { MemberVerification } from "./verification-results.ts";
 import { resultAfterMove, verificationsIn } from "./verification-results.ts";
 
@@ -43,15 +43,15 @@ export interface JudgedTree {
 export function judgeTrees(
   kinds: readonly Kind[],
   trees: readonly Tree[],
-  { release, standings }: Scheduled,
+  { release, standings }: ScheduledRelease,
 ): readonly JudgedTree[] {
   const known = new Map(standings.map((each) => [each.tree, each]));
   // A step has no standings for a kind that is at rest.
-  const atRest = { ...release, activeKinds: kinds, settings: settingsOf(kinds, trees, release.snapshot.kinds) };
+  const atRest = { ...release, activeKinds: kinds, settings: releaseSettingsOf(kinds, trees, release.snapshot.kinds) };
   return trees.map((tree) => {
     const standing = known.get(tree) ?? standingOf(tree, atRest);
     const { hasStages } = (known.has(tree) ? release : atRest).settings;
-    const causes = causesIn(tree);
+    const causes = rootCausesIn(tree);
     const cause = causes.find(({ instance }) => instance.stall !== undefined) ?? causes[0];
     const failedVerification = verificationsIn(tree).find((each) => resultAfterMove(each)?.failure !== undefined);
     const verdict = verdictOn(standing, kinds, (cause ?? failedVerification) !== undefined);
@@ -62,7 +62,7 @@ export function judgeTrees(
 function verdictOn(standing: Standing, kinds: readonly Kind[], isHurt: boolean): JudgedTree["verdict"] {
   const { tree } = standing;
   const members = tree.filter(({ kind }) => kinds.includes(kind));
-  const returns = members.map((each) => whyReturning({ ...each.instance, change: changeOf(each) }, each.kind));
+  const returns = members.map((each) => whyReturning({ ...each.instance, change: lastChangeOf(each) }, each.kind));
   if (returns.includes("withdrawn")) return "returning";
 
   if (standing.is !== "leftOut" && members.every(({ kind }) => kind.isWithdrawn)) {
@@ -81,10 +81,10 @@ function verdictOn(standing: Standing, kinds: readonly Kind[], isHurt: boolean):
     case "behind":
       return standing.health === "broken" ? "failed" : "behind";
     case "updated":
-      return findBlamed(tree) === undefined ? "updated" : "down";
+      return findBlamedMember(tree) === undefined ? "updated" : "down";
   }
 }
 
 function hasStopped({ kind, instance }: Member): boolean {
-  return isStopped(kind) && kind.state.down?.includes(instance.key) === true;
+  return isKindStopped(kind) && kind.state.down?.includes(instance.key) === true;
 }

@@ -1,7 +1,12 @@
 /** The verifications of a tree, and the results that belong to the revisions that it runs. */
 
 import { byCodeUnit } from "@slipway/objects";
-import { answerTo, type Result, type Subject, type Verification } from "../../record/verifications.ts";
+import {
+  type Verification,
+  type VerificationResult,
+  type VerifiedTreeState,
+  verificationResultFor,
+} from "../../record/verifications.ts";
 import type { Member, Tree } from "./trees.ts";
 
 /** One verification of one instance. */
@@ -29,17 +34,20 @@ export function verificationsIn(tree: Tree): readonly MemberVerification[] {
 }
 
 /** What a result is about: the revisions that the tree runs, and the spec of its root. */
-export function subjectOf(tree: Tree): Subject {
+export function verifiedTreeStateOf(tree: Tree): VerifiedTreeState {
   const revisions = [...new Set(tree.flatMap(({ instance }) => instance.revision || []))].sort(byCodeUnit).join();
   return { revisions, spec: tree[0].instance.specId ?? "" };
 }
 
-/** The result after the tree's last move. */
-export function resultAfterMove(verification: MemberVerification): Result | undefined {
-  return answerTo({ when: "after", subject: subjectOf(verification.member.tree), sinceMs: 0 }, verification);
+/** A verification's result after its tree's last move. */
+export function resultAfterMove(verification: MemberVerification): VerificationResult | undefined {
+  return verificationResultFor(
+    { when: "after", subject: verifiedTreeStateOf(verification.member.tree), sinceMs: 0 },
+    verification,
+  );
 }
 
-export function isPass(result: Result | undefined): boolean {
+export function isPassingResult(result: VerificationResult | undefined): boolean {
   return result !== undefined && result.failure === undefined;
 }
 
@@ -55,6 +63,6 @@ export function regressionsOf(tree: Tree): readonly MemberVerification[] {
 }
 
 /** Whether a verification has run just before the member took its present revision. */
-export function ranBefore({ before }: MemberVerification, { instance }: Member): boolean {
+export function ranBeforeMove({ before }: MemberVerification, { instance }: Member): boolean {
   return before?.target?.includes(instance.revision) === true;
 }

@@ -1,22 +1,22 @@
 /** Which verifications a release owes a tree, before it moves that tree and afterwards. */
 
 import { byCodeUnit } from "@slipway/objects";
-import { answerTo, type VerificationRequest } from "../../record/verifications.ts";
-import { type Effects, isUnderWay, needsProof } from "../stored/kind.ts";
+import { type VerificationRequest, verificationResultFor } from "../../record/verifications.ts";
+import { type InstanceEffects, isUnderWay, needsProof } from "../stored/kind.ts";
 import { isUnproven } from "../stored/revisions.ts";
-import { changeOf, hasUnprovenChange, isAffected, isExcused, releaseAnswersFor } from "./blame.ts";
+import { hasUnprovenChange, isAffected, isExcused, lastChangeOf, releaseAnswersFor } from "./blame.ts";
 import type { Release } from "./release.ts";
-import type { Target } from "./target.ts";
+import type { TreeTarget } from "./target.ts";
 import { hasMoved, type Member, type Tree } from "./trees.ts";
 import {
   hasRegressed,
-  isPass,
+  isPassingResult,
   type MemberVerification,
-  ranBefore,
-  subjectOf,
+  ranBeforeMove,
   verificationNamed,
   verificationNamesOf,
   verificationsIn,
+  verifiedTreeStateOf,
 } from "./verification-results.ts";
 
 /** The verifications that one tree runs together, before its move or afterwards. An instance that is not ready runs none. */
@@ -28,8 +28,8 @@ export interface Round extends Omit<VerificationRequest, "names"> {
 }
 
 /** The round that a tree runs just before its turn. An urgent target has none. */
-export function roundBefore(tree: Tree, { lagging, isUrgent }: Target, release: Release): Round | undefined {
-  const all = isUrgent ? [] : verificationsWith(tree, lagging);
+export function roundBeforeTurn(tree: Tree, { lagging, isUrgent }: TreeTarget, release: Release): Round | undefined {
+  const all = isUrgent ? [] : verificationsAfterMove(tree, lagging);
   if (all.length === 0) return undefined;
   const verifications = runnable(all, release);
   // A tree that has part of this release, or an abandoned one, is measured against how it was before that.
@@ -37,10 +37,17 @@ export function roundBefore(tree: Tree, { lagging, isUrgent }: Target, release: 
     ({ kind, instance }) =>
       release.activeKinds.includes(kind) && isUnproven(instance.revision, kind) && hasUnprovenChange(instance, kind),
   );
-  if (verifications.length === 0 || (hasBegun && verifications.some(({ before }) => isPass(before)))) return undefined;
+  if (verifications.length === 0 || (hasBegun && verifications.some(({ before }) => isPassingResult(before))))
+    return undefined;
 
   const target = [...new Set(lagging.map(({ kind }) => kind.latest))].sort(byCodeUnit);
-  const round = { tree, when: "before", subject: { ...subjectOf(tree), target }, sinceMs: 0, verifications } as const;
+  const round = {
+    tree,
+    when: "before",
+    subject: { ...verifiedTreeStateOf(tree), target },
+    sinceMs: 0,
+    verifications,
+  } as const;
   if (lagging.some(mayChangeTree)) return round;
   const changed = verifications.filter(
     ({ member, name }) =>
@@ -55,17 +62,17 @@ export function roundBefore(tree: Tree, { lagging, isUrgent }: Target, release: 
  * A tree that still tries another release first runs its verifications for that one. A failure that has set in meanwhile would otherwise
  * count as the tree's own, and clear the revision that has caused it.
  */
-export function roundForOthers(before: Round, { kinds }: Release): Round {
+export function roundForOtherRelease(before: Round, { kinds }: Release): Round {
   const { tree, sinceMs } = before;
   const isTrying = tree.some((each) => !kinds.includes(each.kind) && needsProof(each.kind) && releaseAnswersFor(each));
   const verifications = isTrying
-    ? verificationsThatAre("open", before).filter((each) => each.form && isPass(each.before))
+    ? verificationsThatAre("open", before).filter((each) => each.form && isPassingResult(each.before))
     : [];
-  return { tree, when: "after", subject: subjectOf(tree), sinceMs, verifications };
+  return { tree, when: "after", subject: verifiedTreeStateOf(tree), sinceMs, verifications };
 }
 
 /** The verifications that a tree will have once these members have moved. */
-export function verificationsWith(tree: Tree, lagging: readonly Member[]): readonly MemberVerification[] {
+export function verificationsAfterMove(tree: Tree, lagging: readonly Member[]): readonly MemberVerification[] {
   if (verificationsIn(tree).length === 0 && !lagging.some((each) => upcomingOf(each)?.length)) return [];
   return tree.flatMap((member) => {
     const upcoming = lagging.includes(member) ? upcomingOf(member) : undefined;
@@ -75,7 +82,7 @@ export function verificationsWith(tree: Tree, lagging: readonly Member[]): reado
   });
 }
 
-function upcomingOf({ kind, instance }: Member): Effects["verifications"] {
+function upcomingOf({ kind, instance }: Member): InstanceEffects["verifications"] {
   return kind.effects?.get(instance.key)?.verifications;
 }
 
@@ -86,20 +93,20 @@ function mayChangeTree(member: Member): boolean {
 }
 
 /** The round that a tree owes after its move. `members` are those whose kinds are active in the release. */
-export function roundAfter(tree: Tree, members: readonly Member[], release: Release): Round | undefined {
+export function roundAfterMove(tree: Tree, members: readonly Member[], release: Release): Round | undefined {
   const all = verificationsIn(tree);
   if (all.length === 0) return undefined;
   const mayFix = release.turn?.isUrgent === true && all.some(hasRegressed);
   const isTried = (member: Member): boolean => {
     if (mayFix && release.wave.has(member)) return true;
     if (!isUnderWay(member.kind)) return releaseAnswersFor(member);
-    return isAffected(member) || all.some((each) => ranBefore(each, member));
+    return isAffected(member) || all.some((each) => ranBeforeMove(each, member));
   };
   const tried = members.filter((each) => hasMoved(each) && !each.kind.isSaved && isTried(each));
   const verifications = runnable(all, release);
   if (tried.length === 0 || verifications.length === 0) return undefined;
-  const isEdited = tried.some((each) => changeOf(each)?.state === "Edited") || undefined;
-  return { tree, when: "after", subject: { ...subjectOf(tree), isEdited }, sinceMs: 0, verifications };
+  const isEdited = tried.some((each) => lastChangeOf(each)?.state === "Edited") || undefined;
+  return { tree, when: "after", subject: { ...verifiedTreeStateOf(tree), isEdited }, sinceMs: 0, verifications };
 }
 
 /** `resume` does without a verification that has stopped the release although it had failed before. */
@@ -126,14 +133,14 @@ export function verificationsThatAre(
 }
 
 function stateOf(verification: MemberVerification, round: Round): Parameters<typeof verificationsThatAre>[0] {
-  const result = answerTo(round, verification);
+  const result = verificationResultFor(round, verification);
   if (verification.postponed !== undefined && (result === undefined || round.when === "before")) return "postponed";
-  if (result !== undefined) return isPass(result) ? "passed" : "failed";
+  if (result !== undefined) return isPassingResult(result) ? "passed" : "failed";
   // A tenant's action may take hours, and what a restore does to the tree says nothing about the release.
   return round.tree.some(({ instance }) => instance.action) ? "postponed" : "open";
 }
 
 /** Whether all verifications of a round have passed, or there is no round. */
-export function isPassed(round: Round | undefined): boolean {
+export function isRoundPassed(round: Round | undefined): boolean {
   return round === undefined || verificationsThatAre("passed", round).length === round.verifications.length;
 }

@@ -5,12 +5,12 @@ import { needsProof } from "../stored/kind.ts";
 import { isExcused, isFailing } from "./blame.ts";
 import { triedChangesIn } from "./changes.ts";
 import type { Release } from "./release.ts";
-import type { Behind, Standing } from "./standing.ts";
+import type { BehindStanding, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
 import { hasMoved, type Member } from "./trees.ts";
-import { isPass, type MemberVerification } from "./verification-results.ts";
-import { isPassed, type Round, roundForOthers, verificationsThatAre } from "./verification-rounds.ts";
-import { beginTurn, innermost, inTurnOrder } from "./waves.ts";
+import { isPassingResult, type MemberVerification } from "./verification-results.ts";
+import { isRoundPassed, type Round, roundForOtherRelease, verificationsThatAre } from "./verification-rounds.ts";
+import { beginTurn, innermostTrees, inTurnOrder } from "./waves.ts";
 
 type Standings = readonly Standing[];
 
@@ -26,9 +26,14 @@ const freshMs = 10_000;
  * @param due the trees that may move, at least one
  * @param peers the standings in their stage
  */
-export function verifyAndBegin(release: Release, due: readonly Behind[], peers: Standings, all: Standings): Step {
+export function verifyAndBeginTurn(
+  release: Release,
+  due: readonly BehindStanding[],
+  peers: Standings,
+  all: Standings,
+): Step {
   const tried = triedChangesIn(release, all);
-  const trees = innermost(due).map((each) =>
+  const trees = innermostTrees(due).map((each) =>
     each.round?.onlyFor?.every((id) => tried.has(id)) ? { ...each, round: undefined } : each,
   );
   const next = chooseByResults(release, trees, peers, all);
@@ -39,7 +44,7 @@ export function verifyAndBegin(release: Release, due: readonly Behind[], peers: 
   const rounds = step.begins.flatMap(({ round }) => {
     if (round === undefined) return [];
     const own = { ...round, sinceMs: dueMs - freshMs };
-    const owed = roundForOthers(own, release);
+    const owed = roundForOtherRelease(own, release);
     return isOpen(owed) ? owed : own;
   });
   return rounds.some(isOpen) ? { do: "wait", for: "verification", rounds, dueMs } : step;
@@ -48,14 +53,15 @@ export function verifyAndBegin(release: Release, due: readonly Behind[], peers: 
 /** A tree in which a verification fails already goes last, because it can show no harm. */
 function chooseByResults(
   release: Release,
-  due: readonly Behind[],
+  due: readonly BehindStanding[],
   peers: Standings,
   all: Standings,
-): readonly Behind[] {
-  const failedIn = ({ round }: Behind): readonly string[] => verificationsThatAre("failed", round).map(({ id }) => id);
+): readonly BehindStanding[] {
+  const failedIn = ({ round }: BehindStanding): readonly string[] =>
+    verificationsThatAre("failed", round).map(({ id }) => id);
   const failing = due.filter((each) => failedIn(each).length > 0);
   if (failing.length === 0) return due;
-  const verified = verifiedIn(release, all);
+  const verified = passedVerificationsIn(release, all);
   const doubted = release.activeKinds.some(needsProof)
     ? [...new Set(failing.flatMap(failedIn))].filter((id) => !verified.has(id))
     : [];
@@ -77,11 +83,11 @@ function chooseByResults(
 }
 
 /** The ids of the verifications that have passed in some tree of the release, before its move or afterwards. */
-export function verifiedIn(release: Release, all: Standings): ReadonlySet<string> {
+export function passedVerificationsIn(release: Release, all: Standings): ReadonlySet<string> {
   const verified = new Set(release.activeKinds.flatMap(({ state }) => state.verified ?? []));
   for (const { round } of all) {
     if (round === undefined) continue;
-    const earlier = round.verifications.filter((each) => isPass(each.before) && ranFor(release, each));
+    const earlier = round.verifications.filter((each) => isPassingResult(each.before) && ranFor(release, each));
     for (const { id } of [...earlier, ...verificationsThatAre("passed", round)]) verified.add(id);
   }
   return verified;
@@ -93,7 +99,7 @@ function ranFor({ kinds }: Release, { before }: MemberVerification): boolean {
 }
 
 /** A verification stops the release if it has passed before the move, or if it has passed nowhere. */
-export function stopAtFailure(release: Release, all: Standings): Step | undefined {
+export function stopAtFailedVerification(release: Release, all: Standings): Step | undefined {
   const broken = all
     .filter((each) => each.is === "failed")
     .filter((each) => each.blame === "revision" && each.verification);
@@ -105,7 +111,7 @@ export function stopAtFailure(release: Release, all: Standings): Step | undefine
     ({ round }) => round?.when === "after" && verificationsThatAre("failed", round).length > 0,
   );
   if (failing.length === 0) return undefined;
-  const verified = verifiedIn(release, all);
+  const verified = passedVerificationsIn(release, all);
   for (const each of failing.filter(({ tree }) => !isExcused(tree))) {
     const member = each.members.find((member) => hasMoved(member) && needsProof(member.kind));
     const verification = verificationsThatAre("failed", each.round).find(
@@ -122,7 +128,7 @@ export function stopAtFailure(release: Release, all: Standings): Step | undefine
  *
  * @param sinceMs earlier results do not count
  */
-export function verifyMoved(release: Release, standings: Standings, sinceMs = 0): Step | undefined {
+export function verifyMovedTrees(release: Release, standings: Standings, sinceMs = 0): Step | undefined {
   const { settings, snapshot, kinds } = release;
   const open = roundsAfter(standings, sinceMs).filter(isOpen);
   if (open.length === 0) return undefined;
@@ -136,17 +142,21 @@ export function verifyMoved(release: Release, standings: Standings, sinceMs = 0)
 }
 
 /** A tree that has moved and cannot run a verification holds up its stage until another has passed that one. */
-export function awaitPostponed({ settings }: Release, standings: Standings, sinceMs = 0): Step | undefined {
+export function awaitPostponedVerifications(
+  { settings }: Release,
+  standings: Standings,
+  sinceMs = 0,
+): Step | undefined {
   const all = roundsAfter(standings, sinceMs);
   const postponed = all.filter((each) => verificationsThatAre("postponed", each).length > 0);
   if (postponed.length === 0 || settings.isApprovedNow) return undefined;
-  const passed = new Set(all.filter(isPassed).flatMap(({ verifications }) => verifications.map(({ id }) => id)));
+  const passed = new Set(all.filter(isRoundPassed).flatMap(({ verifications }) => verifications.map(({ id }) => id)));
   const rounds = postponed.filter((each) => verificationsThatAre("postponed", each).some(({ id }) => !passed.has(id)));
   return rounds.length > 0 ? { do: "wait", for: "postponed", rounds } : undefined;
 }
 
 /** What the release asks of its instances with this step. An instance ends a run that is no longer asked for. */
-export function requestsOf(
+export function verificationRequestsOfStep(
   release: Release,
   step: Step,
   standings: Standings,

@@ -5,10 +5,10 @@ import type { Turn } from "../../definition/release-record.ts";
 import type { Kind } from "../stored/kind.ts";
 import { isAffected } from "./blame.ts";
 import { idleChangesIn, triableChangesIn, triableMembersIn } from "./changes.ts";
-import { nextInTree } from "./order.ts";
+import { nextMembersToMove } from "./order.ts";
 import type { Release } from "./release.ts";
 import { maxWaveOf } from "./settings.ts";
-import type { Behind, Moving, Standing } from "./standing.ts";
+import type { BehindStanding, MovingStanding, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
 import { hasMoved, lags, type Member } from "./trees.ts";
 import { verificationsIn } from "./verification-results.ts";
@@ -16,7 +16,7 @@ import { verificationsIn } from "./verification-results.ts";
 const healths = ["broken", "ready", "down"] as const;
 
 /** Sorts trees into the order of their turns: by {@link rankOf}, and then by the keys of their roots. */
-export function inTurnOrder(due: readonly Behind[]): readonly Behind[] {
+export function inTurnOrder(due: readonly BehindStanding[]): readonly BehindStanding[] {
   const byRank = (a: readonly number[], b: readonly number[]): number =>
     a.reduce((found, each, index) => found || each - (b[index] ?? 0), 0);
   return due
@@ -29,7 +29,7 @@ export function inTurnOrder(due: readonly Behind[]): readonly Behind[] {
  * Broken trees go first, and those that are down for a reason of their own go last. Among equals, the tree that can show most goes first,
  * or a small turn would pass without trying the fault, and a larger one would meet it.
  */
-function rankOf(standing: Behind): readonly number[] {
+function rankOf(standing: BehindStanding): readonly number[] {
   const { tree, health, round } = standing;
   const runsChangedPods = idleChangesIn(standing).length === 0;
   const changedKinds = kindsAmong(triableMembersIn(standing).filter(isAffected)).length;
@@ -39,7 +39,7 @@ function rankOf(standing: Behind): readonly number[] {
 }
 
 /** Leaves out the trees that nest another of these, so that a cluster-scoped parent follows what it nests. */
-export function innermost(due: readonly Behind[]): readonly Behind[] {
+export function innermostTrees(due: readonly BehindStanding[]): readonly BehindStanding[] {
   const parents = new Set(due.flatMap(({ tree }) => tree[0].ancestors.map((each) => each.tree)));
   return due.filter(({ tree }) => !parents.has(tree));
 }
@@ -53,12 +53,12 @@ export function innermost(due: readonly Behind[]): readonly Behind[] {
  */
 export function beginTurn(
   release: Release,
-  due: readonly Behind[],
+  due: readonly BehindStanding[],
   peers: readonly Standing[],
   tried: ReadonlySet<string>,
-): Step & { readonly begins: readonly Behind[] } {
-  const ordered = inTurnOrder(innermost(due));
-  const { health, target } = ordered[0] as Behind; // some tree is innermost
+): Step & { readonly begins: readonly BehindStanding[] } {
+  const ordered = inTurnOrder(innermostTrees(due));
+  const { health, target } = ordered[0] as BehindStanding; // some tree is innermost
   const namesOf = (kinds: readonly Kind[]): readonly string[] => kinds.map(({ name }) => name);
 
   // Without this, trees that are down would get the revision that they may lack only one by one.
@@ -73,7 +73,7 @@ export function beginTurn(
       1 + peers.filter((each) => each.is === "updated" && each.proves.includes(kind)).length,
     ]),
   );
-  const begins: Behind[] = [];
+  const begins: BehindStanding[] = [];
   const trying = new Set<string>();
   for (const each of ordered) {
     if (begins.length === size || each.health !== health) break;
@@ -99,7 +99,7 @@ export function beginTurn(
   };
 }
 
-export function continueTurn(release: Release, turn: Turn, moving: readonly Moving[]): Step {
+export function continueTurn(release: Release, turn: Turn, moving: readonly MovingStanding[]): Step {
   return move(
     release,
     turn,
@@ -113,7 +113,7 @@ function move(
   turn: Turn,
   lagging: readonly (readonly Member[])[],
 ): Step & { do: "move" } {
-  const next = lagging.map(nextInTree);
+  const next = lagging.map(nextMembersToMove);
   const members = activeKinds.flatMap((kind) =>
     next
       .map((some) => some.filter((each) => each.kind === kind))
@@ -176,7 +176,7 @@ export function forecastWaves(
     .flatMap(({ members }) => members)
     .filter((each) => each.kind === kind && lags(each) && !release.wave.has(each));
   const later = healths.map((health) =>
-    behind.flatMap((each) => (each.health === health ? laggingIn(each, kind) : [])),
+    behind.flatMap((each) => (each.health === health ? laggingMembersIn(each, kind) : [])),
   );
   // A kind's first wave in a turn has a member of each tree.
   const sizeBefore = lastSize || moving.length / 2;
@@ -188,6 +188,6 @@ export function forecastWaves(
 }
 
 /** The members of one kind that have yet to move in a tree. */
-export function laggingIn({ target }: Behind, kind: Kind): readonly Member[] {
+export function laggingMembersIn({ target }: BehindStanding, kind: Kind): readonly Member[] {
   return target.lagging.filter((each) => each.kind === kind);
 }

@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { approvalsKept, approvalsOfOthers, isApproved, nowFlag, withApproval } from "./approvals.ts";
+import {
+  approvalsLimitedToRevisions,
+  approvalsOfOtherRevisions,
+  approveNowFlag,
+  isApproved,
+  withApproval,
+} from "./approvals.ts";
 import { approvalsForRelease } from "./compat/before-0-3.ts";
 
 const own = { revision: "shop-2" };
@@ -12,7 +18,7 @@ test.for([
   { title: "not its own unless it is named", revisions: ["store-2"], asked: "shop-2", expected: false },
   { title: "no later revision", revisions: ["shop-2", "store-2"], asked: "store-3", expected: false },
 ] as const)("an approval and --now cover $title", ({ revisions, asked, expected }) => {
-  for (const given of [stage, nowFlag])
+  for (const given of [stage, approveNowFlag])
     expect(isApproved(withApproval(own, given, revisions), given, asked)).toBe(expected);
 });
 
@@ -20,10 +26,10 @@ test("an approval of an earlier release covers the revisions that went out with 
   const first = { ...own, approved: approvalsForRelease({ ...own, approved: [stage] }, ["store-2"]) };
   expect(isApproved(first, stage, "store-2")).toBe(true);
   const read = { ...own, approved: approvalsForRelease(first, ["store-3"]) };
-  const second = { ...own, ...approvalsKept(read, ["shop-2", "store-3"]) };
+  const second = { ...own, ...approvalsLimitedToRevisions(read, ["shop-2", "store-3"]) };
   expect(["shop-2", "store-2", "store-3"].map((each) => isApproved(second, stage, each))).toEqual([true, false, false]);
 });
 
 test("only the entries for other kinds outlast a revision", () => {
-  expect(approvalsOfOthers(withApproval(own, "*", ["shop-2", "store-2"]))).toEqual(["* for store-2"]);
+  expect(approvalsOfOtherRevisions(withApproval(own, "*", ["shop-2", "store-2"]))).toEqual(["* for store-2"]);
 });

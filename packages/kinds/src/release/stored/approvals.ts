@@ -6,7 +6,7 @@
 import type { RolloutStatus } from "../../definition/definition-status.ts";
 
 /** Stands for `--now` in place of a stage's id. No label selector begins with a dash. */
-export const nowFlag = "--now";
+export const approveNowFlag = "--now";
 
 type Approvals = Pick<RolloutStatus, "revision" | "approved" | "isHurried">;
 
@@ -16,28 +16,31 @@ export function isApproved(
   revision: string,
 ): boolean {
   if (revision !== own) return approved.includes(`${stage} for ${revision}`);
-  return stage === nowFlag ? isHurried === true : approved.includes(stage);
+  return stage === approveNowFlag ? isHurried === true : approved.includes(stage);
 }
 
 /** Adds the approval of a stage for these revisions of linked kinds. An empty list stands for the kind's own revision. */
 export function withApproval(status: RolloutStatus, stage: string, revisions: readonly string[]): RolloutStatus {
   const isOwn = revisions.length === 0 || revisions.includes(status.revision);
-  const added = [...(isOwn && stage !== nowFlag ? [stage] : []), ...revisions.map((each) => `${stage} for ${each}`)];
+  const added = [
+    ...(isOwn && stage !== approveNowFlag ? [stage] : []),
+    ...revisions.map((each) => `${stage} for ${each}`),
+  ];
   return {
     ...status,
     ...(added.length > 0 && { approved: [...new Set([...(status.approved ?? []), ...added])] }),
-    ...(isOwn && stage === nowFlag && { isHurried: true }),
+    ...(isOwn && stage === approveNowFlag && { isHurried: true }),
   };
 }
 
 /** The entries that cover other revisions than the status's own. They outlast that revision. */
-export function approvalsOfOthers({ approved = [], revision }: RolloutStatus): readonly string[] | undefined {
+export function approvalsOfOtherRevisions({ approved = [], revision }: RolloutStatus): readonly string[] | undefined {
   const others = approved.filter((entry) => ![undefined, revision].includes(revisionOfApproval(entry)));
   return others.length > 0 ? others : undefined;
 }
 
 /** Keeps only what was approved for these revisions. The names of the others may return, and need new approvals then. */
-export function approvalsKept(
+export function approvalsLimitedToRevisions(
   status: Approvals,
   revisions: readonly string[],
 ): Pick<RolloutStatus, "approved" | "isHurried"> {

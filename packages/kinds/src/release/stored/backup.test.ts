@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseKey } from "../../definition/names.ts";
+import { parseInstanceKey } from "../../definition/names.ts";
 import {
   formatRolloutRecord,
   type RecordedInstances,
@@ -17,7 +17,7 @@ const definitionWith = (instances: readonly RecordedInstances[]) => ({
 const record = (before: readonly RecordedInstances[], running: Record<string, string>) => {
   const instances = Object.entries(running).map(([key, revision]) => ({
     key,
-    namespace: parseKey(key).namespace,
+    namespace: parseInstanceKey(key).namespace,
     revision,
   }));
   return backupRecordOf(definitionWith(before) as never, instances, "old", new Date("2026-03-01T12:00:00Z"));

@@ -3,9 +3,9 @@
 import { byCodeUnit } from "@slipway/objects";
 import {
   type DefinitionStatus,
+  definitionStatusOf,
   type RolloutStatus,
-  statusOf,
-  withdrawnOf,
+  withdrawnRevisionsOf,
 } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { type RecordedInstances, type RolloutRecord, rolloutRecordOf } from "../../definition/rollout-record.ts";
@@ -32,7 +32,7 @@ export function backupRecordOf(
   now: Date,
   hold: readonly string[] = definition.spec.rollout?.hold ?? [],
 ): RolloutRecord {
-  const { revision: latest = "", completedRevisions = [], rollout, history } = statusOf(definition);
+  const { revision: latest = "", completedRevisions = [], rollout, history } = definitionStatusOf(definition);
   // A wave counts as moved from its start, which is what a restore makes of it. So the record changes once for each wave.
   const wave = new Set(rollout?.revision === latest ? openWaveOf(rollout) : []);
   const running = instances
@@ -54,7 +54,7 @@ export function backupRecordOf(
   return {
     revision: latest,
     completedRevisions,
-    withdrawn: withdrawnOf(definition),
+    withdrawn: withdrawnRevisionsOf(definition),
     rollout: rollout && withoutClock(rollout),
     instances: group(entries),
     ...(history && { history }),

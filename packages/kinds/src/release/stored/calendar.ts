@@ -2,12 +2,12 @@
 
 import { type KubernetesObject, parseLabelSelector } from "@slipway/objects";
 import type { RolloutSettings, RolloutStage } from "../../definition/kind-definition.ts";
-import { type WindowState, windowAnnotation, windowAt } from "./maintenance-window.ts";
+import { maintenanceWindowAt, type WindowState, windowAnnotation } from "./maintenance-window.ts";
 
 export type FindNamespace = (name: string) => Pick<KubernetesObject["metadata"], "labels" | "annotations"> | undefined;
 
 /** Tells the stage and the window of a namespace. `""` stands for cluster-scoped instances, which come last and have no window. */
-export interface Calendar {
+export interface NamespaceCalendar {
   /** An index into {@link stagesOf}. */
   stageOf(namespace: string): number;
   windowOf(namespace: string): WindowState;
@@ -18,16 +18,16 @@ export function stagesOf({ stages = [] }: RolloutSettings): readonly RolloutStag
   return stages.length > 0 && stages.at(-1)?.namespaceSelector === undefined ? stages : [...stages, {}];
 }
 
-/** A status names a stage by its selector, so that an approval does not pass to another stage when the list is edited. */
+/** The id of a stage in a status. It is the selector, so that an approval does not pass to another stage when the list is edited. */
 export function stageIdOf({ namespaceSelector = "*" }: RolloutStage): string {
   return namespaceSelector;
 }
 
-export function calendarOf(settings: RolloutSettings, find: FindNamespace, nowMs: number): Calendar {
+export function namespaceCalendarOf(settings: RolloutSettings, find: FindNamespace, nowMs: number): NamespaceCalendar {
   const selectors = stagesOf(settings)
     .slice(0, -1)
     .map(({ namespaceSelector = "" }) => parseLabelSelector(namespaceSelector));
-  const stateOf = remembering((text) => windowAt(text, nowMs));
+  const stateOf = remembering((text) => maintenanceWindowAt(text, nowMs));
   return {
     stageOf: remembering((name) => {
       const namespace = find(name);

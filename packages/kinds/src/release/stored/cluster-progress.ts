@@ -1,8 +1,8 @@
 /** Whether a cluster has proved a revision, so that a release may go on to the next cluster. */
 
 import type { KubernetesObject } from "@slipway/objects";
-import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
-import { lastCompleted } from "./revisions.ts";
+import { definitionStatusOf, withdrawnRevisionsOf } from "../../definition/definition-status.ts";
+import { lastCompletedRevision } from "./revisions.ts";
 
 const words = {
   absent: "has not got the release",
@@ -26,18 +26,23 @@ export interface ClusterProgress {
 
 export function progressInCluster(definition: KubernetesObject | undefined, revision: string): ClusterProgress {
   const state = stateIn(definition, revision);
-  const isIdle = state === "approval" && statusOf(definition).rollout?.gate?.changesNothing === true;
+  const isIdle = state === "approval" && definitionStatusOf(definition).rollout?.gate?.changesNothing === true;
   return { state, words: words[state], holdsUp: state !== "proved" && !isIdle };
 }
 
-/** A revision is stable once it has its proof, although some tenants may still wait for their windows or actions. */
+/**
+ * How far a revision has come in one cluster. It is stable once it has its proof, although some tenants may still wait for their
+ * windows or actions.
+ */
 function stateIn(definition: KubernetesObject | undefined, revision: string): ClusterProgress["state"] {
-  const { revision: latest, rollout } = statusOf(definition);
-  if (definition !== undefined && withdrawnOf(definition).includes(revision)) return "withdrawn";
+  const { revision: latest, rollout } = definitionStatusOf(definition);
+  if (definition !== undefined && withdrawnRevisionsOf(definition).includes(revision)) return "withdrawn";
   if (definition === undefined || latest !== revision) return "absent";
   if (rollout?.stopped !== undefined || rollout?.waitsFor !== undefined) return "stopped";
   const reason = rollout?.gate?.reason;
   if (reason === "Approval" || reason === "Paused") return reason === "Approval" ? "approval" : "paused";
   if (reason === "Proof") return "unproved";
-  return lastCompleted(definition) === revision && !(rollout?.isReturn && rollout.wave?.length) ? "proved" : "moving";
+  return lastCompletedRevision(definition) === revision && !(rollout?.isReturn && rollout.wave?.length)
+    ? "proved"
+    : "moving";
 }

@@ -11,7 +11,7 @@ import { isVerification, storedFindingsOf } from "@slipway/objects/facts";
 import { formatKey, instanceLabel } from "../../definition/names.ts";
 import { runningActionOf } from "../../record/action-record.ts";
 import { declaredHooksOf } from "../../record/declared-hooks.ts";
-import { regressionOf } from "../../record/failing-conditions.ts";
+import { conditionRegressionOf } from "../../record/failing-conditions.ts";
 import { restoredRecordOf } from "../../record/instance-record.ts";
 import { type RevisionChange, revisionChangeOf } from "../../record/revision-change.ts";
 import { type Verification, verificationsOf } from "../../record/verifications.ts";
@@ -19,7 +19,7 @@ import { type Verification, verificationsOf } from "../../record/verifications.t
 /** On an instance: the controller leaves it and its children alone. */
 export const pausedAnnotation = "slipway/paused";
 
-export function isPaused({ metadata }: KubernetesObject): boolean {
+export function isInstancePaused({ metadata }: KubernetesObject): boolean {
   const value = metadata.annotations?.[pausedAnnotation];
   return value !== undefined && value !== "false";
 }
@@ -74,10 +74,10 @@ export type RunningAction = {
   readonly key: string;
 };
 
-/** For a rollout, a ready instance is down if the revision has made a condition of a child fail. */
+/** Reads an instance as a rollout sees it. A ready one counts as down if the revision has made a condition of a child fail. */
 export function rolloutInstanceOf(instance: KubernetesObject): RolloutInstance {
   const reported = asReported(instance);
-  const regression = reported.isReady ? regressionOf(instance) : undefined;
+  const regression = reported.isReady ? conditionRegressionOf(instance) : undefined;
   if (regression === undefined) return reported;
   const { message, sinceMs: downSinceMs, isOverdue: isStalled } = regression;
   const trouble = { reason: "ConditionFailing", message, isStalled };
@@ -99,7 +99,7 @@ function asReported(instance: KubernetesObject): RolloutInstance {
     key: formatKey(metadata),
     namespace: metadata.namespace ?? "",
     revision: textAt(instance, "status", "revision"),
-    isActive: metadata.deletionTimestamp === undefined && !isPaused(instance),
+    isActive: metadata.deletionTimestamp === undefined && !isInstancePaused(instance),
     isDeleted: metadata.deletionTimestamp !== undefined,
     specId: `${metadata.uid}/${metadata.generation}`,
     dependencies: dependenciesOf(instance),

@@ -1,13 +1,13 @@
 /** One of some kinds that are linked by nesting, as the scheduler sees it. Lists of them have each kind after those that it nests. */
 
-import { isLatestWithdrawn, savedAnnotation, statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf, isLatestWithdrawn, savedAnnotation } from "../../definition/definition-status.ts";
 import type { KindDefinition, RolloutSettings } from "../../definition/kind-definition.ts";
 import { findStageProblems } from "../../definition/stage-problems.ts";
-import { type Calendar, calendarOf, type FindNamespace } from "./calendar.ts";
+import { type FindNamespace, type NamespaceCalendar, namespaceCalendarOf } from "./calendar.ts";
 import type { RolloutInstance } from "./instance.ts";
-import { nameOf, nestedKinds } from "./links.ts";
+import { nameOfDefinition, nestedKinds } from "./links.ts";
 import type { ReleaseState } from "./release-state.ts";
-import { formatState, releaseStateOf, stateWithoutProgress } from "./release-state.ts";
+import { formatReleaseState, releaseStateOf, stateWithoutProgress } from "./release-state.ts";
 import { isUnproven, type RevisionHistory, revisionHistoryOf } from "./revisions.ts";
 import { firstReleaseOf } from "./rollout-status.ts";
 
@@ -30,13 +30,13 @@ export interface KindFacts {
   /** The instances whose children the revision is known to leave as they are. @default none */
   readonly unaffected?: ReadonlySet<string> | undefined;
   /** What the revision does to each instance, as far as a check has told. @default none are known */
-  readonly effects?: ReadonlyMap<string, Effects | undefined> | undefined;
+  readonly effects?: ReadonlyMap<string, InstanceEffects | undefined> | undefined;
   /** Whether a check could tell what the revision changes in an instance, and none has. @default it could not */
   readonly isUnchecked?: ((key: string) => boolean) | undefined;
 }
 
 /** What the latest revision does to one instance. A change is a hash of a construct's id and a field's path. */
-export interface Effects {
+export interface InstanceEffects {
   readonly changes: readonly string[];
   /** The changes to the templates of workloads that run no pod. */
   readonly idle: readonly { readonly change: string; readonly workload: string }[];
@@ -54,7 +54,7 @@ export interface Kind extends Omit<KindFacts, "stable">, RevisionHistory {
   readonly isSaved: boolean;
   readonly hasValidStages: boolean;
   readonly settings: RolloutSettings;
-  readonly calendar: Calendar;
+  readonly calendar: NamespaceCalendar;
   /** The names of the kinds that this kind nests, at any depth. */
   readonly nested: readonly string[];
   readonly state: ReleaseState;
@@ -77,15 +77,15 @@ export function kindsOf(all: readonly KindFacts[], find: FindNamespace = () => u
       ...history,
       stable: facts.stable ?? history.stable,
       interrupted: state.interrupted,
-      name: nameOf(definition),
+      name: nameOfDefinition(definition),
       latest: state.revision,
       isWithdrawn: isLatestWithdrawn(definition),
       isSaved: definition.metadata.annotations?.[savedAnnotation] === state.revision,
       hasValidStages,
       settings,
-      calendar: calendarOf(settings, find, nowMs),
-      nested: nested.map(nameOf),
-      firstRelease: firstReleaseOf(formatState(state)),
+      calendar: namespaceCalendarOf(settings, find, nowMs),
+      nested: nested.map(nameOfDefinition),
+      firstRelease: firstReleaseOf(formatReleaseState(state)),
       state,
     };
   });
@@ -93,7 +93,9 @@ export function kindsOf(all: readonly KindFacts[], find: FindNamespace = () => u
 
 /** A rejection lasts only while the nested kinds keep their revisions, because the failure may have been in those. */
 function withCheck(state: ReleaseState, { check }: KindFacts, nested: readonly KindDefinition[]): ReleaseState {
-  const rejectedWith = nested.flatMap((each) => (isLatestWithdrawn(each) ? [] : (statusOf(each).revision ?? [])));
+  const rejectedWith = nested.flatMap((each) =>
+    isLatestWithdrawn(each) ? [] : (definitionStatusOf(each).revision ?? []),
+  );
   const wasRejected = state.stopped?.reason === "RevisionRejected";
   const stands = wasRejected && (state.rejectedWith ?? rejectedWith).join() === rejectedWith.join();
   if (stands) return { ...state, rejectedWith };
@@ -115,11 +117,11 @@ export function isArriving({ state, isWithdrawn }: Kind): boolean {
 }
 
 /** Whether the kind has stopped its release. A stop for lack of proof does not count, because each step decides that anew. */
-export function isStopped({ state: { stopped } }: Kind): boolean {
+export function isKindStopped({ state: { stopped } }: Kind): boolean {
   return stopped !== undefined && !stopped.lacksProof;
 }
 
-export function isPaused({ state, isWithdrawn }: Kind): boolean {
+export function isKindPaused({ state, isWithdrawn }: Kind): boolean {
   return state.paused !== undefined && !isWithdrawn;
 }
 

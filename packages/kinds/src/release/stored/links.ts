@@ -1,21 +1,21 @@
 /** Which kinds are linked by nesting. */
 
-import { statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 
-export function nameOf({ metadata }: KindDefinition): string {
+export function nameOfDefinition({ metadata }: KindDefinition): string {
   return metadata.name ?? "";
 }
 
 /** Whether the instances of `outer` may have those of `inner` as children. */
 export function nests(outer: KindDefinition, inner: KindDefinition): boolean {
-  return childResourcesOf(outer).includes(nameOf(inner));
+  return childResourcesOf(outer).includes(nameOfDefinition(inner));
 }
 
 /** The resources of a kind's children. A kind that a sync has dropped from `creates` stays while its instances are still nested. */
 export function childResourcesOf(definition: KindDefinition): readonly string[] {
   const { creates } = definition.spec;
-  const dropped = statusOf(definition).rollout?.release?.nests?.filter((name) => !creates.includes(name));
+  const dropped = definitionStatusOf(definition).rollout?.release?.nests?.filter((name) => !creates.includes(name));
   return dropped?.length ? [...creates, ...dropped] : creates;
 }
 
@@ -25,17 +25,19 @@ export function nestedKinds(outer: KindDefinition, all: readonly KindDefinition[
 }
 
 /** Parts the kinds into those that are linked, in either direction and at any distance. Each kind comes after those that it nests. */
-export function linkKinds(all: readonly KindDefinition[]): readonly (readonly KindDefinition[])[] {
+export function groupLinkedKinds(all: readonly KindDefinition[]): readonly (readonly KindDefinition[])[] {
   return connectedGroups(all, nests).map((linked) => {
     const depths = new Map(linked.map((each) => [each, nestedKinds(each, linked).length]));
-    return linked.toSorted((a, b) => (depths.get(a) ?? 0) - (depths.get(b) ?? 0) || (nameOf(a) < nameOf(b) ? -1 : 1));
+    return linked.toSorted(
+      (a, b) => (depths.get(a) ?? 0) - (depths.get(b) ?? 0) || (nameOfDefinition(a) < nameOfDefinition(b) ? -1 : 1),
+    );
   });
 }
 
 /** The kinds that are linked with `kind`, which is among them in place of its namesake in `all`. */
-export function linkedWith(kind: KindDefinition, all: readonly KindDefinition[]): readonly KindDefinition[] {
-  const others = all.filter((each) => nameOf(each) !== nameOf(kind));
-  return linkKinds([kind, ...others]).find((linked) => linked.includes(kind)) ?? [kind];
+export function kindsLinkedWith(kind: KindDefinition, all: readonly KindDefinition[]): readonly KindDefinition[] {
+  const others = all.filter((each) => nameOfDefinition(each) !== nameOfDefinition(kind));
+  return groupLinkedKinds([kind, ...others]).find((linked) => linked.includes(kind)) ?? [kind];
 }
 
 /** Parts the items into those that `joins` connects, whichever way round. They keep their order. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { windowAt } from "./maintenance-window.ts";
+import { maintenanceWindowAt } from "./maintenance-window.ts";
 
 // In 2027, Zurich changes its clocks on 28 March and 31 October, at 01:00 UTC.
 test.for([
@@ -21,7 +21,7 @@ test.for([
   { text: "fri-mon,Wed 2:00-3:00 UTC", now: "01-04T12:00", opens: "01-06T02:00" },
 ] as const)("$text, seen at $now: $opens", ({ text, now, opens }) => {
   const at = (time: string) => Date.parse(`2027-${time}Z`);
-  expect(windowAt(text, at(now))).toEqual(
+  expect(maintenanceWindowAt(text, at(now))).toEqual(
     opens === "open" ? { state: "open" } : { state: "closed", opensMs: at(opens) },
   );
 });
@@ -35,5 +35,5 @@ test.for([
   { text: "Sat 02:00-02:00 UTC", problem: "ends when it begins" },
   { text: "Sat 02:00-04:00 Europe/Atlantis", problem: "zone is unknown" },
 ] as const)("$text cannot be read", ({ text, problem }) => {
-  expect(windowAt(text, 0)).toEqual({ state: "unreadable", problem: expect.stringContaining(problem) });
+  expect(maintenanceWindowAt(text, 0)).toEqual({ state: "unreadable", problem: expect.stringContaining(problem) });
 });

@@ -20,8 +20,11 @@ interface MaintenanceWindow {
 const days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 const [minuteMs, day, week] = [60_000, 24 * 60, 7 * 24 * 60];
 
-/** A window is open whenever the clocks of its zone show one of its times, so summer time can lengthen, shorten or skip it. */
-export function windowAt(text: string, nowMs: number): WindowState {
+/**
+ * The state of a maintenance window at a time. A window is open whenever the clocks of its zone show one of its times, so summer
+ * time can lengthen, shorten or skip it.
+ */
+export function maintenanceWindowAt(text: string, nowMs: number): WindowState {
   const window = parseWindow(text);
   if (typeof window === "string") {
     const problem = `${windowAnnotation} ${JSON.stringify(shorten(text, 80))} cannot be read: ${window}. Write it like "Sat 02:00-04:00 Europe/Zurich"`;

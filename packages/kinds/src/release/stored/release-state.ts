@@ -6,8 +6,8 @@ import { rolloutSchemas } from "../../definition/kind-definition-crd.ts";
 import type { ReleaseRecord } from "../../definition/release-record.ts";
 import { releaseRecordFormat } from "../../definition/release-record.ts";
 import { approvalsForRelease, migrateRelease } from "./compat/before-0-3.ts";
-import { goingOnWithout } from "./resume.ts";
-import { latestStatusOf, withoutProgress } from "./rollout-status.ts";
+import { withUndoHaltsLifted } from "./resume.ts";
+import { latestRolloutStatusOf, rolloutWithoutProgress } from "./rollout-status.ts";
 
 /**
  * What one kind remembers about the release of its latest revision: `status.rollout` and `status.rollout.release` as one flat value.
@@ -26,11 +26,11 @@ export interface ReleaseState
 
 /** Reads the state, whichever version of Slipway has stored it, and whichever version's command has changed it. */
 export function releaseStateOf(definition: KindDefinition, linked: readonly KindDefinition[]): ReleaseState {
-  const status = latestStatusOf(definition);
+  const status = latestRolloutStatusOf(definition);
   const stored =
     status.release?.format === releaseRecordFormat ? status.release : migrateRelease(definition, status, linked);
   // The `resume` of version 0.2 clears only `waitsFor`.
-  const release = status.waitsFor === undefined ? goingOnWithout(stored) : stored;
+  const release = status.waitsFor === undefined ? withUndoHaltsLifted(stored) : stored;
   return parseState({ ...status, approved: approvalsForRelease(status, release.revisions) }, release);
 }
 
@@ -55,7 +55,7 @@ function parseState(status: RolloutStatus, release: ReleaseRecord): ReleaseState
 }
 
 /** The status that stores a state. A field that the CRD does not list goes into `release`, whose schema is open. */
-export function formatState(state: ReleaseState): RolloutStatus & { readonly release: ReleaseRecord } {
+export function formatReleaseState(state: ReleaseState): RolloutStatus & { readonly release: ReleaseRecord } {
   const {
     firstTriedWhileDown,
     triedChanges: tried,
@@ -71,13 +71,13 @@ export function formatState(state: ReleaseState): RolloutStatus & { readonly rel
   return { ...Object.fromEntries(outer), revision, tried: firstTriedWhileDown, release };
 }
 
-/** As {@link withoutProgress}, for a state. */
+/** As {@link rolloutWithoutProgress}, for a state. */
 export function stateWithoutProgress(state: ReleaseState): ReleaseState {
-  const status = formatState(state);
-  return parseState(withoutProgress(status), status.release);
+  const status = formatReleaseState(state);
+  return parseState(rolloutWithoutProgress(status), status.release);
 }
 
-/** A state leaves out its empty lists. */
+/** The list, or `undefined` if it is empty, because a state leaves out its empty lists. */
 export function unlessEmpty<Item>(items: readonly Item[] | undefined): readonly Item[] | undefined {
   return items?.length ? items : undefined;
 }

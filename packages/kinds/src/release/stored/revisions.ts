@@ -2,7 +2,7 @@
 
 import type { KubernetesObject } from "@slipway/objects";
 import type { RolloutStatus } from "../../definition/definition-status.ts";
-import { statusOf, withdrawnOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf, withdrawnRevisionsOf } from "../../definition/definition-status.ts";
 import type { Revision } from "../../definition/revision.ts";
 import type { RecordedInstances } from "../../definition/rollout-record.ts";
 import { rolloutRecordOf } from "../../definition/rollout-record.ts";
@@ -19,21 +19,21 @@ export interface RevisionHistory {
 }
 
 export function revisionHistoryOf(definition: KubernetesObject): RevisionHistory {
-  const { revision = "", completedRevisions: completed, rollout } = statusOf(definition);
+  const { revision = "", completedRevisions: completed, rollout } = definitionStatusOf(definition);
   return {
-    stable: lastCompleted(definition) ?? revision,
+    stable: lastCompletedRevision(definition) ?? revision,
     completed,
-    withdrawn: withdrawnOf(definition),
+    withdrawn: withdrawnRevisionsOf(definition),
     interrupted: rollout?.interrupted,
   };
 }
 
 /** The newest revision that was rolled out completely and is not withdrawn. */
-export function lastCompleted(
+export function lastCompletedRevision(
   definition: KubernetesObject,
-  withdrawn: readonly string[] = withdrawnOf(definition),
+  withdrawn: readonly string[] = withdrawnRevisionsOf(definition),
 ): string | undefined {
-  return statusOf(definition).completedRevisions?.findLast((name) => !withdrawn.includes(name));
+  return definitionStatusOf(definition).completedRevisions?.findLast((name) => !withdrawn.includes(name));
 }
 
 /** Whether a revision is still being rolled out, was abandoned on the way, or is withdrawn. */
@@ -43,12 +43,16 @@ export function isUnproven(revision: string, { stable, completed, withdrawn }: R
 }
 
 /** Whether the stable revision was replaced before this instance had proved it. */
-export function isInterrupted(key: string, revision: string, { stable, interrupted = [] }: RevisionHistory): boolean {
+export function isProofInterrupted(
+  key: string,
+  revision: string,
+  { stable, interrupted = [] }: RevisionHistory,
+): boolean {
   return revision === stable && interrupted.includes(key);
 }
 
 /** Which revisions a definition's instances should run. It follows from the stored definition alone. */
-export interface Assignment {
+export interface RevisionAssignment {
   /** The latest accepted revision; `""` before there is one. */
   readonly latest: string;
   /** What new instances get: the last completed revision, or the latest if none was completed. */
@@ -61,17 +65,17 @@ export interface Assignment {
 }
 
 /** The stored revisions of a kind, and which instance runs which. */
-export interface KindRevisions extends Assignment {
+export interface KindRevisions extends RevisionAssignment {
   readonly revisions: ReadonlyMap<string, Revision>;
 }
 
 /** Reads the assignment of a definition. `stored` has the names of the revisions that exist, the newest last. */
-export function assignmentOf(definition: KubernetesObject, stored: readonly string[]): Assignment {
-  const { revision: latest = "", rollout } = statusOf(definition);
-  const withdrawn = withdrawnOf(definition);
+export function revisionAssignmentOf(definition: KubernetesObject, stored: readonly string[]): RevisionAssignment {
+  const { revision: latest = "", rollout } = definitionStatusOf(definition);
+  const withdrawn = withdrawnRevisionsOf(definition);
   const isUsable = (name: string): boolean => stored.includes(name) && !withdrawn.includes(name);
   // A completed revision counts even while a restore has not brought it back: the latest one is unproven.
-  const stable = lastCompleted(definition) ?? (isUsable(latest) ? latest : stored.findLast(isUsable)) ?? latest;
+  const stable = lastCompletedRevision(definition) ?? (isUsable(latest) ? latest : stored.findLast(isUsable)) ?? latest;
   const recorded = rolloutRecordOf(definition)?.instances ?? [];
   const isCurrent = rollout?.revision === latest && isUsable(latest);
   return { latest, stable, withdrawn, rollout: isCurrent ? rollout : undefined, recorded };

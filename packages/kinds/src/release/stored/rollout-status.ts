@@ -2,20 +2,22 @@
 
 import type { KubernetesObject } from "@slipway/objects";
 import type { RolloutDecisions } from "../../definition/definition-status.ts";
-import { isLatestWithdrawn, type RolloutStatus, statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf, isLatestWithdrawn, type RolloutStatus } from "../../definition/definition-status.ts";
 import { releaseRecordFormat } from "../../definition/release-record.ts";
-import { approvalsOfOthers } from "./approvals.ts";
-import { lastCompleted } from "./revisions.ts";
+import { approvalsOfOtherRevisions } from "./approvals.ts";
+import { lastCompletedRevision } from "./revisions.ts";
 
 /** The status of the latest revision, even before the first one is stored. */
-export function latestStatusOf(definition: KubernetesObject): RolloutStatus {
-  const { revision = "", rollout, observedGeneration } = statusOf(definition);
+export function latestRolloutStatusOf(definition: KubernetesObject): RolloutStatus {
+  const { revision = "", rollout, observedGeneration } = definitionStatusOf(definition);
   const stored =
-    rollout?.revision === revision ? rollout : statusOfNewRevision(revision, rollout, lastCompleted(definition));
+    rollout?.revision === revision
+      ? rollout
+      : statusOfNewRevision(revision, rollout, lastCompletedRevision(definition));
   // Other settings, such as a higher prune limit, may let a rejected revision pass its check.
   const mayPass =
     stored.stopped?.reason === "RevisionRejected" && observedGeneration !== definition.metadata.generation;
-  return isLatestWithdrawn(definition) || mayPass ? withoutProgress(stored) : stored;
+  return isLatestWithdrawn(definition) || mayPass ? rolloutWithoutProgress(stored) : stored;
 }
 
 /** What a new revision takes over from the one that it replaces. A kind's first revision is stable at once, and waits for no other. */
@@ -33,7 +35,7 @@ export function statusOfNewRevision(
   return {
     revision,
     paused,
-    approved: replaced && approvalsOfOthers(replaced),
+    approved: replaced && approvalsOfOtherRevisions(replaced),
     isReturn,
     interrupted: isReturn || interrupted.length === 0 ? undefined : interrupted,
     release: {
@@ -55,12 +57,18 @@ export function firstReleaseOf({ revision, release }: RolloutStatus): readonly s
 }
 
 /** The status of a rollout that is not under way. What people have decided stays. */
-export function withoutProgress(status: RolloutStatus): RolloutStatus {
-  return { revision: status.revision, ...decisionsIn(status), release: status.release };
+export function rolloutWithoutProgress(status: RolloutStatus): RolloutStatus {
+  return { revision: status.revision, ...rolloutDecisionsIn(status), release: status.release };
 }
 
 /** Only those fields of a status or a state that people's commands write. */
-export function decisionsIn({ skipped, excused, paused, approved, isHurried }: RolloutDecisions): RolloutDecisions {
+export function rolloutDecisionsIn({
+  skipped,
+  excused,
+  paused,
+  approved,
+  isHurried,
+}: RolloutDecisions): RolloutDecisions {
   return { skipped, excused: excused?.length ? excused : undefined, paused, approved, isHurried };
 }
 

@@ -1,35 +1,35 @@
 /** What a release is doing, and the one command that fits. Both go by what the controller has stored, because it knows more than a reader. */
 
 import { remedy } from "@slipway/objects/facts";
-import { statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf } from "../../definition/definition-status.ts";
 import { canUndo } from "../decide/return.ts";
 import { isUnderWay, type Kind } from "../stored/kind.ts";
 import { kindPhaseOf, stateOf } from "../stored/report.ts";
 import { urgencyOf } from "./choose-release.ts";
-import { splitAdvice } from "./gates.ts";
-import type { Advice, ReleaseView } from "./release-view.ts";
+import { splitGateMessage } from "./gates.ts";
+import type { ReleaseAdvice, ReleaseView } from "./release-view.ts";
 import { describeHalted } from "./stops.ts";
-import { commandTargetOfKind, resumeCommand, titleOfKind } from "./words.ts";
+import { commandArgumentsOfKind, resumeCommand, titleOfKind } from "./words.ts";
 
 /**
  * The kind that has stopped, or else the one whose phase is most urgent, the one that moves, or the outermost.
  *
  * @param kinds the outermost first, and not empty
  */
-export function leadOf(kinds: readonly Kind[]): Kind {
+export function leadKindOf(kinds: readonly Kind[]): Kind {
   const rank = (kind: Kind): number => (stopOf(kind) ? -1 : urgencyOf(kind.definition));
   const isMoving = ({ name, state }: Kind): number => Number(state.turn?.moved.includes(name) === true);
   return kinds.toSorted((a, b) => rank(a) - rank(b) || isMoving(b) - isMoving(a))[0] as Kind;
 }
 
 /** What a release of these `kinds` is doing, and what a person should do next. */
-export function adviseOn(
+export function adviseOnRelease(
   lead: Kind,
   kinds: readonly Kind[],
   linked: readonly Kind[],
 ): Pick<ReleaseView, "message" | "next"> {
   const { definition } = lead;
-  const { gate, waitsFor } = statusOf(definition).rollout ?? {};
+  const { gate, waitsFor } = definitionStatusOf(definition).rollout ?? {};
   const phase = kindPhaseOf(definition);
   const stop = stopOf(lead);
   if (stop !== undefined) return { message: stop.message, next: adviseOnStop(lead) };
@@ -59,26 +59,26 @@ export function adviseOn(
   const { state, message } = stateOf(definition);
   if (state === "unseen") return { message: "the controller has not seen the latest change yet" };
   if (phase === "RollingOut" && gate !== undefined) {
-    const { fact, advice } = splitAdvice(gate.message);
+    const { fact, advice } = splitGateMessage(gate.message);
     return { message: fact, next: advice };
   }
   return { message: phase === "Complete" ? "" : message };
 }
 
 function stopOf({ definition }: Kind): Kind["state"]["stopped"] {
-  return kindPhaseOf(definition) === "Stopped" ? statusOf(definition).rollout?.stopped : undefined;
+  return kindPhaseOf(definition) === "Stopped" ? definitionStatusOf(definition).rollout?.stopped : undefined;
 }
 
-/** A stop at which nothing has failed lacks a proof, or has come with a restore. */
-function adviseOnStop(kind: Kind): Advice {
-  const { stopped, down } = statusOf(kind.definition).rollout ?? {};
+/** The advice for a stopped kind. A stop at which nothing has failed lacks a proof, or has come with a restore. */
+function adviseOnStop(kind: Kind): ReleaseAdvice {
+  const { stopped, down } = definitionStatusOf(kind.definition).rollout ?? {};
   if (stopped?.lacksProof) return { text: "To do without proof", command: resumeCommand(kind) };
   if (stopped?.reason === "RolloutStopped" && down === undefined)
     return { text: "To go on", command: resumeCommand(kind) };
   return undo(kind, "Publish corrected code, or go back");
 }
 
-function undo(kind: Kind, text: string): Advice {
+function undo(kind: Kind, text: string): ReleaseAdvice {
   if (!canUndo(kind.definition)) return { text: "Publish corrected code" };
-  return { text, command: remedy("Undo", commandTargetOfKind(kind)) };
+  return { text, command: remedy("Undo", commandArgumentsOfKind(kind)) };
 }

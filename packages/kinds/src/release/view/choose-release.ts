@@ -1,7 +1,7 @@
 /** Which release somebody means who asks about a kind. */
 
 import { isLatestWithdrawn } from "../../definition/definition-status.ts";
-import { entriesOf } from "../../definition/history.ts";
+import { historyEntriesOf } from "../../definition/history.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { releaseOf } from "../decide/grouping.ts";
 import { nestedKinds } from "../stored/links.ts";
@@ -53,5 +53,5 @@ function kindsReleasedWith(definition: KindDefinition, linked: readonly KindDefi
 }
 
 function lastTimeOf(definition: KindDefinition): string {
-  return entriesOf(definition).findLast(({ event }) => event !== "approved")?.time ?? "";
+  return historyEntriesOf(definition).findLast(({ event }) => event !== "approved")?.time ?? "";
 }

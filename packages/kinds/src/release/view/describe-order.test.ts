@@ -4,7 +4,7 @@ import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { instanceIdOf } from "../../record/parent.ts";
 import { Forest } from "../decide/trees.ts";
 import { kindsOf } from "../stored/kind.ts";
-import { describeOrder } from "./describe-order.ts";
+import { describeKindOrder } from "./describe-order.ts";
 
 const parents: Record<string, string | undefined> = { Cache: "Front", Store: "Shop", Front: "Shop", Shop: undefined };
 
@@ -43,7 +43,7 @@ test.for([
 ])("$title", ({ changed, retiring = "", dependencies = [], notes }) => {
   const shop = oneShop(dependencies);
   const named = (names: string) => shop.kinds.filter(({ name }) => names.includes(name));
-  expect(describeOrder(shop, named(changed), named(retiring)).notes).toEqual(
+  expect(describeKindOrder(shop, named(changed), named(retiring)).notes).toEqual(
     notes.map((each) => expect.stringContaining(each)),
   );
 });

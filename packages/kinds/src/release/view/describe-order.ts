@@ -3,7 +3,7 @@
 import { unsetsFieldOf } from "../decide/arrival.ts";
 import type { KindOrder } from "../decide/order.ts";
 import { kindOrdersIn } from "../decide/order.ts";
-import type { Snapshot } from "../decide/release.ts";
+import type { SchedulerSnapshot } from "../decide/release.ts";
 import type { Kind } from "../stored/kind.ts";
 import { reachable } from "../stored/links.ts";
 import { titleOfKind } from "./words.ts";
@@ -14,8 +14,8 @@ import { titleOfKind } from "./words.ts";
  * @param changed the kinds with instances to move
  * @param retiring the kinds that remove a field which an outer kind has to unset first
  */
-export function describeOrder(
-  { kinds, forest }: Pick<Snapshot, "kinds" | "forest">,
+export function describeKindOrder(
+  { kinds, forest }: Pick<SchedulerSnapshot, "kinds" | "forest">,
   changed: readonly Kind[],
   retiring: readonly Kind[],
 ): { readonly ordered: readonly Kind[]; readonly notes: readonly string[] } {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { describeRejection } from "./describe-rejection.ts";
+import { describeRejectedRevision } from "./describe-rejection.ts";
 
 const release = (name: string) => `kubectl annotate service ${name} -n a slipway/prune=true`;
 const dropping = (name: string) => ({
@@ -8,7 +8,7 @@ const dropping = (name: string) => ({
 });
 
 test("advice is given once for the instances that fail alike, with the exact command for each", () => {
-  expect(describeRejection([dropping("shop"), dropping("blog")], 3)).toBe(
+  expect(describeRejectedRevision([dropping("shop"), dropping("blog")], 3)).toBe(
     "it fails for 2 of 3 instances. a/shop, a/blog: it would delete Service/<name>. " +
       `To keep it, add: keepClaim(name); Or else run ${release("shop")}, and ${release("blog")}.`,
   );
@@ -19,11 +19,11 @@ test("different failures are sentences of their own", () => {
     instance,
     message,
   }));
-  expect(describeRejection(failures, 3)).toBe("it fails for 3 of 3 instances. x: one. y: two. z: three");
+  expect(describeRejectedRevision(failures, 3)).toBe("it fails for 3 of 3 instances. x: one. y: two. z: three");
 });
 
 test("a long list names five instances, and has only their commands", () => {
-  const message = describeRejection(
+  const message = describeRejectedRevision(
     Array.from({ length: 100 }, (_, index) => dropping(`s${index}`)),
     100,
   );

@@ -4,7 +4,7 @@ import { foldTexts, shortenAroundRemedies, splitRemedies } from "@slipway/object
 import { listSome } from "../../definition/names.ts";
 
 /** An instance that a revision would break. */
-export interface CheckFailure {
+export interface RevisionCheckFailure {
   /** `namespace/name` */
   readonly instance: string;
   readonly message: string;
@@ -14,7 +14,7 @@ const mostListed = 5;
 /** Stands for a remedy while the texts are folded, because a remedy is printed exactly. */
 const slot = "\0";
 
-export function describeRejection(failures: readonly CheckFailure[], checked: number): string {
+export function describeRejectedRevision(failures: readonly RevisionCheckFailure[], checked: number): string {
   const items = failures.map(({ instance, message }) => {
     const { texts, remedies } = splitRemedies(message.replaceAll(slot, ""));
     return { instance, remedies, text: texts.join(slot) };

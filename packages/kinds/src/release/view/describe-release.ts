@@ -1,14 +1,14 @@
 /** Puts the view of a release together. A reader runs the scheduler on what is stored, so the trees stand as they do for the controller. */
 
-import { statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf } from "../../definition/definition-status.ts";
 import { forecastUndo } from "../decide/return.ts";
-import type { Scheduled } from "../decide/schedule.ts";
-import { causesIn } from "../decide/trees.ts";
+import type { ScheduledRelease } from "../decide/schedule.ts";
+import { rootCausesIn } from "../decide/trees.ts";
 import type { JudgedTree } from "../decide/verdict.ts";
 import { judgeTrees } from "../decide/verdict.ts";
 import type { Kind } from "../stored/kind.ts";
 import { kindPhaseOf, type RevisionState, revisionStateOf } from "../stored/report.ts";
-import { adviseOn, leadOf } from "./advice.ts";
+import { adviseOnRelease, leadKindOf } from "./advice.ts";
 import { groupFailures } from "./failure-groups.ts";
 import { historyRowsOf } from "./history-rows.ts";
 import type { NamedKind, ReleaseView, TreeRow } from "./release-view.ts";
@@ -22,14 +22,14 @@ import { titleOfKind } from "./words.ts";
  */
 export function describeRelease(
   names: readonly string[],
-  all: readonly Scheduled[],
+  all: readonly ScheduledRelease[],
   hasNamespaces: boolean,
 ): ReleaseView {
-  const { snapshot } = (all[0] as Scheduled).release; // every kind is in a release
+  const { snapshot } = (all[0] as ScheduledRelease).release; // every kind is in a release
   const linked = snapshot.kinds.toReversed();
   const kinds = linked.filter(({ name }) => names.includes(name));
-  const lead = leadOf(kinds);
-  const scheduled = all.find(({ release }) => release.kinds.includes(lead)) as Scheduled;
+  const lead = leadKindOf(kinds);
+  const scheduled = all.find(({ release }) => release.kinds.includes(lead)) as ScheduledRelease;
   const trees = snapshot.forest.trees.filter((tree) => tree.some(({ kind }) => kinds.includes(kind)));
   const judged = judgeTrees(kinds, trees, scheduled);
   const rows = treeRowsOf(judged, hasNamespaces);
@@ -38,8 +38,8 @@ export function describeRelease(
     kinds: kinds.map(named),
     lead: named(lead),
     phase,
-    gate: phase === "RollingOut" ? statusOf(lead.definition).rollout?.gate?.reason : undefined,
-    ...adviseOn(lead, kinds, linked),
+    gate: phase === "RollingOut" ? definitionStatusOf(lead.definition).rollout?.gate?.reason : undefined,
+    ...adviseOnRelease(lead, kinds, linked),
     isPaused: kinds.some(({ state }) => state.paused !== undefined),
     revisions: kinds.flatMap(revisionsOf),
     stages: describeStages(lead.definition).map((stage) => (hasNamespaces ? inTrees(stage, rows) : stage)),
@@ -77,7 +77,7 @@ function inTrees(stage: StageStatus, rows: readonly TreeRow[]): StageStatus {
 /** Groups the instances that are not ready. The groups with a tree that the release has harmed come first. */
 function failuresIn(judged: readonly JudgedTree[], linked: readonly Kind[]): ReleaseView["failures"] {
   const failed = new Set(judged.filter(({ verdict }) => verdict === "failed").map(({ standing }) => standing.tree));
-  const causes = judged.flatMap(({ standing }) => causesIn(standing.tree));
+  const causes = judged.flatMap(({ standing }) => rootCausesIn(standing.tree));
   const groups = linked.flatMap((kind) => {
     const own = causes.filter((each) => each.kind === kind);
     const harmed = new Set(own.flatMap(({ instance, tree }) => (failed.has(tree) ? instance.key : [])));

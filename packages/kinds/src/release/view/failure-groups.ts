@@ -1,7 +1,7 @@
 /** The instances that are not ready, grouped by cause and revision. */
 
 import { byCodeUnit } from "@slipway/objects";
-import { parseKey } from "../../definition/names.ts";
+import { parseInstanceKey } from "../../definition/names.ts";
 import type { RolloutInstance } from "../stored/instance.ts";
 
 export interface FailureGroup {
@@ -53,7 +53,7 @@ const term = /^(?:[A-Z][A-Z\d]*_\w+|(?![a-f\d]+$)[A-Za-z]+\d+)$/;
  * names of its children and pods do, and amounts, times, addresses and generated names.
  */
 function withoutParticulars(message: string, key: string): string {
-  const own = Object.values(parseKey(key)).map((each) => `-${each.replaceAll(".", "-")}-`);
+  const own = Object.values(parseInstanceKey(key)).map((each) => `-${each.replaceAll(".", "-")}-`);
   return message.replace(/\w+(?:[.-]\w+)*/g, (word, at: number) => {
     const parts = `-${word.replaceAll(/[._]/g, "-")}-`;
     if (own.some((each) => parts.includes(each))) return "*";
@@ -63,7 +63,7 @@ function withoutParticulars(message: string, key: string): string {
 }
 
 function nextCommand(kind: string, key: string, reason: string): string {
-  const { namespace, name } = parseKey(key);
+  const { namespace, name } = parseInstanceKey(key);
   const place = namespace === "" ? "" : ` -n ${namespace}`;
   if (reason === "RenderFailed") return `slipway kinds render ${kind} ${key} --live`;
   if (reason === "NotOwned") return `kubectl get ${kind} ${name}${place} -o yaml | slipway kinds adopt - --dry-run`;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type Scene, scheduleOf } from "../../../../../tests/support/nested-kinds.ts";
-import type { Scheduled } from "../decide/schedule.ts";
+import type { ScheduledRelease } from "../decide/schedule.ts";
 import { judgeTrees } from "../decide/verdict.ts";
 import { forecastWaves } from "../decide/waves.ts";
 import type { Kind } from "../stored/kind.ts";
@@ -8,7 +8,7 @@ import { planStages } from "./forecast.ts";
 import { treeRowsOf } from "./tree-rows.ts";
 
 function decided(scene: Scene, name: string) {
-  const scheduled = scheduleOf(scene).find(({ release }) => release.activeKinds.length > 0) as Scheduled;
+  const scheduled = scheduleOf(scene).find(({ release }) => release.activeKinds.length > 0) as ScheduledRelease;
   return [scheduled.release.kinds.find((each) => each.name === name) as Kind, scheduled] as const;
 }
 

@@ -5,33 +5,33 @@ import { remedy } from "@slipway/objects/facts";
 import type { RolloutGate } from "../../definition/definition-status.ts";
 import { listSome } from "../../definition/names.ts";
 import { isAffected } from "../decide/blame.ts";
-import type { Scheduled } from "../decide/schedule.ts";
+import type { ScheduledRelease } from "../decide/schedule.ts";
 import type { AwaitedApproval } from "../decide/settings.ts";
-import type { Behind, Standing } from "../decide/standing.ts";
-import { isPassed, verificationsThatAre } from "../decide/verification-rounds.ts";
-import { laggingIn } from "../decide/waves.ts";
+import type { BehindStanding, Standing } from "../decide/standing.ts";
+import { isRoundPassed, verificationsThatAre } from "../decide/verification-rounds.ts";
+import { laggingMembersIn } from "../decide/waves.ts";
 import type { Kind } from "../stored/kind.ts";
-import { nameOf, nests } from "../stored/links.ts";
-import type { Advice } from "./release-view.ts";
-import { describePostponed, noProof } from "./stops.ts";
-import { describeAction, describeWindow, listKeys, resumeCommand, stageTitleOf, titleOfKind } from "./words.ts";
+import { nameOfDefinition, nests } from "../stored/links.ts";
+import type { ReleaseAdvice } from "./release-view.ts";
+import { describePostponedVerification, noProofMessage } from "./stops.ts";
+import { describeAction, describeWindow, listMemberKeys, resumeCommand, stageTitleOf, titleOfKind } from "./words.ts";
 
 /** Tells whether the release of another kind goes on without a person or a window. */
-export type IsBusy = (kind: Kind) => boolean;
+export type IsReleaseBusy = (kind: Kind) => boolean;
 
 /** The gate at which a step waits, if any. All kinds of a release show its gate, so that any of them tells what it waits for. */
-export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): RolloutGate | undefined {
+export function gateOfStep(kind: Kind, scheduled: ScheduledRelease, isBusy: IsReleaseBusy): RolloutGate | undefined {
   const { step, release } = scheduled;
   if (step.do === "complete") {
-    const later = step.later.filter((each) => laggingIn(each, kind).length > 0);
+    const later = step.later.filter((each) => laggingMembersIn(each, kind).length > 0);
     return gateOfTrees(later, [kind], scheduled, isBusy);
   }
   if (step.do !== "wait") return undefined;
   switch (step.for) {
     case "definition": {
-      const fact = `the release was built with a version of KindDefinition/${nameOf(step.missing)} that has not arrived`;
+      const fact = `the release was built with a version of KindDefinition/${nameOfDefinition(step.missing)} that has not arrived`;
       const message = `${fact}. Apply all definitions of one build, or go on with those that are there: ${resumeCommand(kind)}`;
-      return { reason: "Kind", message, kind: nameOf(step.missing), isBrief: false };
+      return { reason: "Kind", message, kind: nameOfDefinition(step.missing), isBrief: false };
     }
     case "retiring": {
       const name = titleOfKind(step.kind);
@@ -52,7 +52,7 @@ export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): Rollou
     case "postponed": {
       const verifications = step.rounds.flatMap((each) => verificationsThatAre("postponed", each));
       const [awaited, isBrief] = [
-        verifications.map(describePostponed),
+        verifications.map(describePostponedVerification),
         verifications.some(({ postponed }) => postponed?.isBrief),
       ];
       const advice = adviseApproveNow(release.activeKinds.at(-1) ?? kind, scheduled);
@@ -63,7 +63,7 @@ export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): Rollou
       };
     }
     case "settling": {
-      const keys = listKeys(step.trees.flatMap(({ members }) => members.slice(0, 1)));
+      const keys = listMemberKeys(step.trees.flatMap(({ members }) => members.slice(0, 1)));
       const message = {
         fix: `waiting to see whether ${keys} recovers, or needs this revision as a fix`,
         canary: `waiting for ${keys} to be ready before the revision is tried`,
@@ -83,12 +83,12 @@ export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): Rollou
     }
     case "proof": {
       const subject = step.kind === kind ? "" : `its release waits for ${titleOfKind(step.kind)}: `;
-      const fails = scheduled.standings.some(({ round }) => !isPassed(round));
+      const fails = scheduled.standings.some(({ round }) => !isRoundPassed(round));
       const why = fails ? "Held, paused, not ready or not verified" : "Held, paused or not ready";
       const owed = `${step.areDeleted ? "Deleted too early" : why}: ${listSome(step.keys, ", ", 3)}`;
       return {
         reason: "Proof",
-        message: `${subject}${noProof}. ${owed}. To do without proof: ${resumeCommand(step.kind)}`,
+        message: `${subject}${noProofMessage}. ${owed}. To do without proof: ${resumeCommand(step.kind)}`,
       };
     }
     case "release":
@@ -100,10 +100,10 @@ export function gateOf(kind: Kind, scheduled: Scheduled, isBusy: IsBusy): Rollou
 
 /** Of several gates, this names the one that a person can open, or that opens first. */
 function gateOfTrees(
-  trees: readonly Behind[],
+  trees: readonly BehindStanding[],
   kinds: readonly Kind[],
-  scheduled: Scheduled,
-  isBusy: IsBusy,
+  scheduled: ScheduledRelease,
+  isBusy: IsReleaseBusy,
 ): RolloutGate | undefined {
   const order = ["approval", "pause", "release", "action", "verification", "window"] as const;
   const first = order.find((is) => trees.some(({ gates }) => gates[0]?.is === is));
@@ -111,7 +111,7 @@ function gateOfTrees(
     .filter(({ gates }) => gates[0]?.is === first)
     .sort((a, b) => opensAtMs(a) - opensAtMs(b) || byCodeUnit(a.tree[0].instance.key, b.tree[0].instance.key));
   const lagging = waiting.flatMap(({ target }) => target.lagging);
-  const awaited = approvalsOf(waiting);
+  const awaited = awaitedApprovalsOf(waiting);
   // The gate speaks of the outermost kind, which tenants know.
   const lead = kinds.findLast((kind) =>
     awaited.length > 0 ? awaited.some(({ of }) => of === kind) : lagging.some((each) => each.kind === kind),
@@ -119,16 +119,16 @@ function gateOfTrees(
   const gate = waiting[0]?.gates[0];
   if (lead === undefined || gate === undefined) return undefined;
   const members = lagging.filter(({ kind }) => kind === lead);
-  const subject = `${listKeys(members)} ${members.length === 1 ? "waits" : "wait"} for`;
+  const subject = `${listMemberKeys(members)} ${members.length === 1 ? "waits" : "wait"} for`;
   const namespaces = [...new Set(waiting.map(({ tree }) => tree[0].instance.namespace))];
   switch (gate.is) {
     case "approval": {
-      const command = remedy("Approve", `${approveTargetOf(lead, waiting)} --revision ${lead.latest}`);
+      const command = remedy("Approve", `${approveArgumentsOf(lead, waiting)} --revision ${lead.latest}`);
       const approvals = new Map(
         awaited.map(({ by, stage }) => [`${by.name} ${stage}`, { definition: by.name, kind: titleOfKind(by), stage }]),
       );
       const changesNothing = !scheduled.standings.some((each) => each.members.some(isAffected)) || undefined;
-      const message = `${titleOfStage(scheduled)} waits for approval: ${listKeys(members)}. To go on: ${command}`;
+      const message = `${titleOfStage(scheduled)} waits for approval: ${listMemberKeys(members)}. To go on: ${command}`;
       return { reason: "Approval", message, approvals: [...approvals.values()], changesNothing };
     }
     case "pause": {
@@ -147,7 +147,7 @@ function gateOfTrees(
     case "verification":
       return {
         reason: "Action",
-        message: `${subject} ${describePostponed(gate.verification)}. The run is repeated. ${adviseApproveNow(lead, scheduled)}`,
+        message: `${subject} ${describePostponedVerification(gate.verification)}. The run is repeated. ${adviseApproveNow(lead, scheduled)}`,
         isBrief: gate.verification.postponed?.isBrief,
       };
     case "window": {
@@ -160,46 +160,46 @@ function gateOfTrees(
 }
 
 /** Parts a gate's message for display. Its last sentence has the command that opens the gate, if one does. */
-export function splitAdvice(message: string): { readonly fact: string; readonly advice?: Advice } {
+export function splitGateMessage(message: string): { readonly fact: string; readonly advice?: ReleaseAdvice } {
   const [, fact, text = "", command] = /^(.*)\. ([^.]*): (slipway kinds [^\n]*)$/s.exec(message) ?? [];
   return fact === undefined ? { fact: message } : { fact, advice: { text, command } };
 }
 
-function gateBehind(kind: Kind, place: string, isBusy: IsBusy): RolloutGate {
+function gateBehind(kind: Kind, place: string, isBusy: IsReleaseBusy): RolloutGate {
   const message = `waiting for the rollout of ${titleOfKind(kind)}${place}. To see why: slipway kinds status ${titleOfKind(kind)}`;
   return { reason: "Kind", message, kind: kind.name, isBrief: isBusy(kind) };
 }
 
 /** The approvals that these trees wait for. */
-export function approvalsOf(standings: readonly Standing[]): readonly AwaitedApproval[] {
+export function awaitedApprovalsOf(standings: readonly Standing[]): readonly AwaitedApproval[] {
   return standings.flatMap((each) =>
     each.is === "behind" && each.gates[0]?.is === "approval" ? each.gates[0].approvals : [],
   );
 }
 
 /** How `slipway kinds approve` names the approvals that these trees lack. Without `--release`, it takes the kind that declares the stage. */
-export function approveTargetOf(kind: Kind, waiting: readonly Standing[]): string {
-  const [declaring = kind, ...others] = new Set(approvalsOf(waiting).map(({ by }) => by));
+export function approveArgumentsOf(kind: Kind, waiting: readonly Standing[]): string {
+  const [declaring = kind, ...others] = new Set(awaitedApprovalsOf(waiting).map(({ by }) => by));
   const isWhole = kind.state.revisions.length > 1 || others.length > 0;
   return isWhole ? `${titleOfKind(kind)} --release` : titleOfKind(declaring);
 }
 
-function adviseApproveNow(kind: Kind, { standings }: Scheduled): string {
-  const note = approvalsOf(standings).length > 0 ? ", which also counts as an approval" : "";
-  return `To go on at once${note}: ${remedy("ApproveNow", approveTargetOf(kind, standings))}`;
+function adviseApproveNow(kind: Kind, { standings }: ScheduledRelease): string {
+  const note = awaitedApprovalsOf(standings).length > 0 ? ", which also counts as an approval" : "";
+  return `To go on at once${note}: ${remedy("ApproveNow", approveArgumentsOf(kind, standings))}`;
 }
 
 /** When a tree's window opens. It is 0 for a window that cannot be read, so that this is named first. */
-function opensAtMs({ tree: [{ kind, instance }] }: Behind): number {
+function opensAtMs({ tree: [{ kind, instance }] }: BehindStanding): number {
   const window = kind.calendar.windowOf(instance.namespace);
   return window.state === "closed" ? window.opensMs : 0;
 }
 
-function titleOfStage({ release, step: { stage = 0 } }: Scheduled): string {
+function titleOfStage({ release, step: { stage = 0 } }: ScheduledRelease): string {
   return stageTitleOf(release.settings.stages[stage] ?? {}, stage);
 }
 
 /** Whether the wait may take days. The definition is then ready, so that no pipeline times out. */
-export function isAtRest({ reason, isBrief }: RolloutGate): boolean {
+export function isReleaseAtRest({ reason, isBrief }: RolloutGate): boolean {
   return reason !== "Wait" && reason !== "Settling" && isBrief !== true;
 }

@@ -1,11 +1,11 @@
 /** The histories of some kinds as one list, for people. */
 
 import { byCodeUnit } from "@slipway/objects";
-import { entriesOf, type HistoryEntry, type Origin } from "../../definition/history.ts";
+import { type HistoryEntry, type HistoryStamp, historyEntriesOf } from "../../definition/history.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 
 /** What has happened to one kind, or to several at once. */
-export type HistoryRow = Origin &
+export type HistoryRow = HistoryStamp &
   Pick<HistoryEntry, "event"> & {
     /** The row's messages, each with the revisions that it is about. */
     readonly parts: readonly Pick<HistoryEntry, "revisions" | "message">[];
@@ -34,7 +34,7 @@ interface Placed {
 
 function place(definition: KindDefinition): readonly Placed[] {
   let order = "";
-  return entriesOf(definition).map((entry, index, all) => {
+  return historyEntriesOf(definition).map((entry, index, all) => {
     const observed = all.slice(index).find(({ user }) => user === undefined)?.time ?? entry.time;
     const time = byCodeUnit(entry.time, observed) < 0 ? entry.time : observed;
     if (time > order) order = time;
@@ -57,7 +57,7 @@ function rowOf(entries: readonly HistoryEntry[]): HistoryRow {
 }
 
 /** A commit as `3f9c0a17 (dirty)`, or an empty text if there is none. */
-export function describeCommit({ commit, isClean }: Pick<Origin, "commit" | "isClean">): string {
+export function describeCommit({ commit, isClean }: Pick<HistoryStamp, "commit" | "isClean">): string {
   return commit === undefined ? "" : `${commit.slice(0, 8)} (${isClean ? "clean" : "dirty"})`;
 }
 

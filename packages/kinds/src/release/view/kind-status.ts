@@ -1,6 +1,6 @@
-import { type RolloutGate, statusOf } from "../../definition/definition-status.ts";
-import type { Scheduled } from "../decide/schedule.ts";
-import { keysOf, lags } from "../decide/trees.ts";
+import { definitionStatusOf, type RolloutGate } from "../../definition/definition-status.ts";
+import type { ScheduledRelease } from "../decide/schedule.ts";
+import { lags, memberKeysOf } from "../decide/trees.ts";
 import { forecastWaves } from "../decide/waves.ts";
 import type { RolloutInstance } from "../stored/instance.ts";
 import type { Kind } from "../stored/kind.ts";
@@ -43,9 +43,13 @@ interface StoredRevision {
 }
 
 /** The status of one kind of a release. `stored` has its revisions, the newest last. */
-export function kindStatusOf(kind: Kind, scheduled: Scheduled, stored: readonly StoredRevision[] = []): KindStatus {
+export function kindStatusOf(
+  kind: Kind,
+  scheduled: ScheduledRelease,
+  stored: readonly StoredRevision[] = [],
+): KindStatus {
   const { definition, instances } = kind;
-  const { revision = "", completedRevisions = [], rollout } = statusOf(definition);
+  const { revision = "", completedRevisions = [], rollout } = definitionStatusOf(definition);
   const stages = describeStages(definition);
   const { reason, message } = stateOf(definition);
   const wave = presentWaveOf(kind, scheduled);
@@ -83,11 +87,11 @@ export function kindStatusOf(kind: Kind, scheduled: Scheduled, stored: readonly 
   };
 }
 
-function presentWaveOf(kind: Kind, { release, standings }: Scheduled): NonNullable<KindStatus["wave"]> {
+function presentWaveOf(kind: Kind, { release, standings }: ScheduledRelease): NonNullable<KindStatus["wave"]> {
   const { waves: number = 0, wave = [] } = kind.state;
   const members = release.snapshot.forest
     .membersOf(kind, wave)
     .filter((each) => lags(each) || each.instance.revision === kind.latest);
   const later = forecastWaves(kind, standings, release, wave.length);
-  return { number, of: number + later.length, instances: keysOf(members) };
+  return { number, of: number + later.length, instances: memberKeysOf(members) };
 }

@@ -1,13 +1,13 @@
 /** What a person can do about a release from a page, and how a later request shows that it means the same. */
 
-import { isLatestWithdrawn, statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf, isLatestWithdrawn } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { canUndo } from "../decide/return.ts";
-import { nameOf } from "../stored/links.ts";
+import { nameOfDefinition } from "../stored/links.ts";
 import { stateOf } from "../stored/report.ts";
 import { resumableRollout } from "../stored/resume.ts";
 
-export interface Offer {
+export interface OfferedAction {
   readonly action: RolloutAction;
   /** The definition through which the action is taken. */
   readonly name: string;
@@ -17,16 +17,16 @@ export interface Offer {
 }
 
 /** The actions that a page offers. The lead may be withdrawn already, or have no earlier revision, while the `kinds` of its release can still go back. */
-export function offersFor(lead: KindDefinition, kinds: readonly KindDefinition[]): readonly Offer[] {
+export function releaseOffersFor(lead: KindDefinition, kinds: readonly KindDefinition[]): readonly OfferedAction[] {
   const undo = [lead, ...kinds].flatMap(offersOf).find(({ action }) => action === "undo");
   return [...offersOf(lead).filter(({ action }) => action !== "undo"), ...(undo ? [undo] : [])];
 }
 
-function offersOf(definition: KindDefinition): readonly Offer[] {
-  const { revision = "", rollout } = statusOf(definition);
+function offersOf(definition: KindDefinition): readonly OfferedAction[] {
+  const { revision = "", rollout } = definitionStatusOf(definition);
   return offeredActions(definition).map((action) => ({
     action,
-    name: nameOf(definition),
+    name: nameOfDefinition(definition),
     isWithdrawn: isLatestWithdrawn(definition),
     seen: { revision, stage: String(rollout?.gate?.stage ?? ""), reason: rollout?.stopped?.reason ?? "" },
   }));
@@ -35,7 +35,7 @@ function offersOf(definition: KindDefinition): readonly Offer[] {
 export type RolloutAction = "approve" | "pause" | "resume" | "undo";
 
 export function offeredActions(definition: KindDefinition): readonly RolloutAction[] {
-  const { rollout } = statusOf(definition);
+  const { rollout } = definitionStatusOf(definition);
   const { state, reason } = stateOf(definition);
   const isUnderWay = reason === "RollingOut" || (state === "ready" && rollout?.gate !== undefined);
   const needsPerson =

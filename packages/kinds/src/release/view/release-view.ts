@@ -5,7 +5,7 @@ import type { JudgedTree } from "../decide/verdict.ts";
 import type { KindPhase, RevisionState } from "../stored/report.ts";
 import type { FailureGroup } from "./failure-groups.ts";
 import type { HistoryRow } from "./history-rows.ts";
-import type { Offer } from "./offers.ts";
+import type { OfferedAction } from "./offers.ts";
 import type { StageStatus } from "./stage-status.ts";
 
 export interface ReleaseView {
@@ -18,7 +18,7 @@ export interface ReleaseView {
   /** What the release is doing, or why it has stopped. It has no advice. */
   readonly message: string;
   /** What a person should do next. It is absent if nobody has to act. */
-  readonly next?: Advice | undefined;
+  readonly next?: ReleaseAdvice | undefined;
   readonly isPaused: boolean;
   /** The revisions that are the latest of their kinds, are stable, or are in use. */
   readonly revisions: readonly { readonly name: string; readonly state: RevisionState; readonly instances: number }[];
@@ -38,7 +38,7 @@ export interface ReleaseView {
 
 export interface ReleaseReading {
   readonly view: ReleaseView;
-  readonly offers: readonly Offer[];
+  readonly offers: readonly OfferedAction[];
   /** The kinds whose instances the user may not list, so that the view lacks them. */
   readonly unreadable: readonly string[];
 }
@@ -49,7 +49,7 @@ export interface NamedKind {
   readonly definition: string;
 }
 
-export interface Advice {
+export interface ReleaseAdvice {
   readonly text: string;
   readonly command?: string | undefined;
 }

@@ -2,31 +2,43 @@
 
 import { remedy } from "@slipway/objects/facts";
 import type { RolloutGate } from "../../definition/definition-status.ts";
-import { type RolloutReport, statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf, type RolloutReport } from "../../definition/definition-status.ts";
 import { listSome } from "../../definition/names.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
-import { findUndone, type Halt } from "../decide/halts.ts";
-import { isDone } from "../decide/next-state.ts";
-import type { Scheduled } from "../decide/schedule.ts";
+import { findUndoneKinds, type Halt } from "../decide/halts.ts";
+import { isKindDone } from "../decide/next-state.ts";
+import type { ScheduledRelease } from "../decide/schedule.ts";
 import { lags } from "../decide/trees.ts";
 import type { Kind } from "../stored/kind.ts";
 import type { ReleaseState } from "../stored/release-state.ts";
-import { approvalsOf, gateOf, isAtRest, splitAdvice } from "./gates.ts";
+import { awaitedApprovalsOf, gateOfStep, isReleaseAtRest, splitGateMessage } from "./gates.ts";
 import { describeHalted, describeOutage, describeStop, hiddenCauseOf } from "./stops.ts";
-import { commandTargetOfKind, listKeys, resumeCommand, stageTitleOf, titleOfKind, withdrawnMessage } from "./words.ts";
+import {
+  commandArgumentsOfKind,
+  listMemberKeys,
+  resumeCommand,
+  stageTitleOf,
+  titleOfKind,
+  withdrawnMessage,
+} from "./words.ts";
 
 type Report = RolloutReport & { readonly outcome: ReconcileOutcome };
 
 /** What a kind reports after a step. `state` is what that step has left. */
-export function reportOf(kind: Kind, state: ReleaseState, scheduled: Scheduled, all: readonly Scheduled[]): Report {
+export function releaseReportOf(
+  kind: Kind,
+  state: ReleaseState,
+  scheduled: ScheduledRelease,
+  all: readonly ScheduledRelease[],
+): Report {
   if (kind.isWithdrawn)
-    return { outcome: stalled("Withdrawn", withdrawnMessage(commandTargetOfKind(kind), kind.latest)) };
+    return { outcome: stalled("Withdrawn", withdrawnMessage(commandArgumentsOfKind(kind), kind.latest)) };
   const updated = kind.instances.filter(({ revision }) => revision === kind.latest).length;
   const progress = `${updated} of ${kind.instances.length} instances run revision ${kind.latest}`;
-  if (isDone(kind, scheduled)) return { outcome: { state: "ready", reason: "Ready", message: progress } };
+  if (isKindDone(kind, scheduled)) return { outcome: { state: "ready", reason: "Ready", message: progress } };
 
   const { turn } = state;
-  const [undone] = findUndone(kind, scheduled.release);
+  const [undone] = findUndoneKinds(kind, scheduled.release);
   const report = {
     stages: countStages(kind, scheduled),
     isWatched: turn && turn.health !== "down",
@@ -49,33 +61,33 @@ export function reportOf(kind: Kind, state: ReleaseState, scheduled: Scheduled, 
 
   const gate = gateAmong(kind, scheduled, all);
   if (gate === undefined) return rolling(describeWork(kind, state, scheduled));
-  const { fact } = splitAdvice(gate.message);
+  const { fact } = splitGateMessage(gate.message);
   const { outcome } = rolling(fact, gate.message.slice(fact.length));
   return {
     ...report,
     gate: { ...gate, stage: scheduled.step.stage === undefined ? undefined : state.stage },
-    outcome: isAtRest(gate) ? { state: "ready", reason: "Ready", message: outcome.message } : outcome,
+    outcome: isReleaseAtRest(gate) ? { state: "ready", reason: "Ready", message: outcome.message } : outcome,
   };
 }
 
-function gateAmong(kind: Kind, own: Scheduled, all: readonly Scheduled[]): RolloutGate | undefined {
+function gateAmong(kind: Kind, own: ScheduledRelease, all: readonly ScheduledRelease[]): RolloutGate | undefined {
   const others = all.filter((each) => each !== own);
-  return gateOf(kind, own, (other) => isBusy(other, others));
+  return gateOfStep(kind, own, (other) => isBusy(other, others));
 }
 
-function haltOf({ step }: Scheduled): Pick<Halt, "by" | "state"> | undefined {
+function haltOf({ step }: ScheduledRelease): Pick<Halt, "by" | "state"> | undefined {
   if (step.do === "stop") return { by: step.kind, state: "stopped" };
   return step.do === "wait" && step.for === "halt" ? step : undefined;
 }
 
 /** The kind of another release whose revision is on its way to a tree that `stopped` has broken. */
-function findFix(stopped: Kind, all: readonly Scheduled[]): Kind | undefined {
+function findFix(stopped: Kind, all: readonly ScheduledRelease[]): Kind | undefined {
   const own = all.find(({ release }) => release.kinds.includes(stopped))?.release.kinds ?? [];
-  const isDue = ({ standings }: Scheduled): boolean =>
+  const isDue = ({ standings }: ScheduledRelease): boolean =>
     standings.some(
       (each) => each.is === "behind" && each.target.isUrgent && own.some((kind) => kind === each.brokenBy),
     );
-  const isTrying = ({ release, standings, step }: Scheduled): boolean => {
+  const isTrying = ({ release, standings, step }: ScheduledRelease): boolean => {
     const isJudging = step.do === "wait" && ["minReady", "verification"].includes(step.for);
     if (!release.turn?.isUrgent || !(isJudging || standings.some(({ is }) => is === "moving"))) return false;
     const fixes = release.activeKinds.flatMap(({ state }) => state.triedAsFix ?? []);
@@ -88,12 +100,12 @@ function findFix(stopped: Kind, all: readonly Scheduled[]): Kind | undefined {
 }
 
 /** Whether the release of a kind goes on without a person or a window. One that has just ended counts, because others follow it at once. */
-function isBusy(kind: Kind, all: readonly Scheduled[]): boolean {
+function isBusy(kind: Kind, all: readonly ScheduledRelease[]): boolean {
   const own = all.find(({ release }) => release.activeKinds.includes(kind));
   if (own === undefined || haltOf(own) !== undefined) return false;
   if (own.step.do === "complete" && kind.stable !== kind.latest) return true;
   const gate = gateAmong(kind, own, all);
-  return gate === undefined || !isAtRest(gate);
+  return gate === undefined || !isReleaseAtRest(gate);
 }
 
 function describeOwnStop(
@@ -102,7 +114,7 @@ function describeOwnStop(
   stop: NonNullable<ReleaseState["stopped"]>,
   progress: string,
 ): ReconcileOutcome {
-  const [target, down] = [commandTargetOfKind(kind), state.down ?? []];
+  const [target, down] = [commandArgumentsOfKind(kind), state.down ?? []];
   const skip = down.length > 0 && down.length <= 3 ? [remedy("SkipInstances", target, down.join(" --skip "))] : [];
   // A consent or a repair outside the code starts no new check.
   const commands =
@@ -115,12 +127,12 @@ function describeOwnStop(
 function describeHalt(
   kind: Kind,
   { by, state }: Pick<Halt, "by" | "state">,
-  { step, release }: Scheduled,
+  { step, release }: ScheduledRelease,
 ): ReconcileOutcome {
   const cause = step.do === "stop" ? describeStop(step, release) : by.state.stopped?.message;
   const advice =
     state === "withdrawn"
-      ? `To go on without it: ${resumeCommand(kind)}. To give up: ${remedy("Undo", commandTargetOfKind(kind))}`
+      ? `To go on without it: ${resumeCommand(kind)}. To give up: ${remedy("Undo", commandArgumentsOfKind(kind))}`
       : `To see why: slipway kinds status ${titleOfKind(by)}`;
   return stalled(
     "RolloutStopped",
@@ -129,7 +141,7 @@ function describeHalt(
 }
 
 /** What a release is doing while it is at no gate. */
-function describeWork(kind: Kind, state: ReleaseState, { step, release }: Scheduled): string {
+function describeWork(kind: Kind, state: ReleaseState, { step, release }: ScheduledRelease): string {
   const at = (lead: Kind = kind): string => (lead === kind ? "" : `its release is at ${titleOfKind(lead)}: `);
   const wait = step.do === "wait" ? step : undefined;
   if (step.do === "check") return "checking the others";
@@ -144,7 +156,7 @@ function describeWork(kind: Kind, state: ReleaseState, { step, release }: Schedu
         : step.stage === undefined
           ? "after the move"
           : "at the end of the stage";
-    return `verifying ${listKeys(wait.rounds.map(({ tree }) => tree[0]))} ${when}: ${listSome([...names], ", ", 3)}`;
+    return `verifying ${listMemberKeys(wait.rounds.map(({ tree }) => tree[0]))} ${when}: ${listSome([...names], ", ", 3)}`;
   }
   if (wait?.for === "outage")
     return at(wait.trees[0]?.member.kind) + describeOutage(wait.trees, "moved earlier and must recover first");
@@ -163,12 +175,12 @@ function describeWork(kind: Kind, state: ReleaseState, { step, release }: Schedu
       : wait?.for === "wave"
         ? hiddenCauseOf(wait.trees)
         : "";
-  return `${at(lead)}${stage}wave ${number}: waiting for ${listKeys(wave)}${detail}`;
+  return `${at(lead)}${stage}wave ${number}: waiting for ${listMemberKeys(wave)}${detail}`;
 }
 
 /** The stages are counted between waves, so that not every instance that moves causes a write. */
-function countStages(kind: Kind, { release, standings, step }: Scheduled): RolloutReport["stages"] {
-  const stored = statusOf(kind.definition).rollout;
+function countStages(kind: Kind, { release, standings, step }: ScheduledRelease): RolloutReport["stages"] {
+  const stored = definitionStatusOf(kind.definition).rollout;
   if (!release.settings.hasStages) return undefined;
   if (step.stage === undefined)
     return stored?.revision === kind.latest && kind.state.passed ? stored.stages : undefined;
@@ -177,6 +189,11 @@ function countStages(kind: Kind, { release, standings, step }: Scheduled): Rollo
     const members = trees.flatMap((each) => each.members).filter((each) => each.kind === kind);
     const updated = members.filter(({ instance }) => instance.revision === kind.latest).length;
     const instances = updated + members.filter(lags).length;
-    return { instances, updated, title: stageTitleOf(stage, index), needsApproval: approvalsOf(trees).length > 0 };
+    return {
+      instances,
+      updated,
+      title: stageTitleOf(stage, index),
+      needsApproval: awaitedApprovalsOf(trees).length > 0,
+    };
   });
 }

@@ -1,6 +1,6 @@
 /** The stages of a release for people, as the controller has last counted them. */
 
-import { statusOf } from "../../definition/definition-status.ts";
+import { definitionStatusOf } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { stageIdOf, stagesOf } from "../stored/calendar.ts";
 import { stateOf } from "../stored/report.ts";
@@ -26,7 +26,7 @@ export function describeStages(definition: KindDefinition): readonly StageStatus
     gate,
     stopped,
     approved,
-  } = statusOf(definition).rollout ?? {};
+  } = definitionStatusOf(definition).rollout ?? {};
   const stages = stagesOf(definition.spec.rollout ?? {});
   return counts
     .slice(0, counts[0]?.title ? undefined : stages.length)

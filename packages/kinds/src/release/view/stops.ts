@@ -3,21 +3,21 @@
 import { shortenAroundRemedies } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import type { Release } from "../decide/release.ts";
-import type { Failed, Moving } from "../decide/standing.ts";
+import type { FailedStanding, MovingStanding } from "../decide/standing.ts";
 import { memberNamedByStop } from "../decide/step.ts";
 import type { Stop } from "../decide/step-types.ts";
 import type { Member } from "../decide/trees.ts";
 import type { MemberVerification } from "../decide/verification-results.ts";
 import type { Kind } from "../stored/kind.ts";
 import { podCauseIn } from "./pod-cause.ts";
-import { listKeys } from "./words.ts";
+import { listMemberKeys } from "./words.ts";
 
-export const noProof = "no instance has proved the revision, so it does not become stable";
+export const noProofMessage = "no instance has proved the revision, so it does not become stable";
 
 export function describeStop(stop: Stop, { settings }: Release): string {
   switch (stop.why) {
     case "stalled": {
-      const first = stop.trees[0] as Moving; // the one that has stalled
+      const first = stop.trees[0] as MovingStanding; // the one that has stalled
       const member = memberNamedByStop(first);
       const [subject, { stall, trouble }] = [
         subjectOf(first.stalled ?? member, member),
@@ -27,7 +27,7 @@ export function describeStop(stop: Stop, { settings }: Release): string {
       return `${member.instance.key}: ${pod ? `${pod.reason}: ${subject}${trouble?.message}` : `${subject}${stall}`}`;
     }
     case "late":
-      return `${listKeys(stop.trees.map(memberNamedByStop))}: not ready after ${stop.seconds} seconds${hiddenCauseOf(stop.trees)}`;
+      return `${listMemberKeys(stop.trees.map(memberNamedByStop))}: not ready after ${stop.seconds} seconds${hiddenCauseOf(stop.trees)}`;
     case "outage":
       return describeOutage(stop.trees, `moved earlier and did not recover within ${settings.deadlineSeconds} seconds`);
     case "verification": {
@@ -35,7 +35,7 @@ export function describeStop(stop: Stop, { settings }: Release): string {
       return `${member.instance.key}: ${subjectOf(verification.member, member)}${describeFailure(verification)}`;
     }
     case "lost":
-      return `${noProof}. Deleted, paused or held too early: ${listSome(stop.keys, ", ", 3)}`;
+      return `${noProofMessage}. Deleted, paused or held too early: ${listSome(stop.keys, ", ", 3)}`;
   }
 }
 
@@ -53,13 +53,13 @@ function describeFailure({ name, before, after }: MemberVerification): string {
   return `${name} ${fact}: ${after?.failure?.replace(/\.$/, "")}`;
 }
 
-export function describePostponed({ name, member, postponed }: MemberVerification): string {
+export function describePostponedVerification({ name, member, postponed }: MemberVerification): string {
   const why = postponed?.why.replace(/\.$/, "") ?? "an action is running in its tree";
   return `a result of ${name} of ${member.kind.definition.spec.kind} ${member.instance.key}: ${why}`;
 }
 
 /** Names the instances, says `fact` about them, and adds the cause of the first. */
-export function describeOutage(trees: readonly Failed[], fact: string): string {
+export function describeOutage(trees: readonly FailedStanding[], fact: string): string {
   const keys = trees.map(({ member }) => member.instance.key);
   const [first] = trees;
   const said = `${listSome(keys, ", ", 3)} ${fact}`;
@@ -70,7 +70,7 @@ export function describeOutage(trees: readonly Failed[], fact: string): string {
 }
 
 /** Why a wave waits although its instances call themselves ready. It begins with a colon, or is empty. */
-export function hiddenCauseOf(trees: readonly Moving[]): string {
+export function hiddenCauseOf(trees: readonly MovingStanding[]): string {
   for (const tree of trees) {
     const cause = tree.awaited.find(
       (each) =>

@@ -4,7 +4,7 @@ import { byCodeUnit } from "@slipway/objects";
 import type { Standing } from "../decide/standing.ts";
 import type { JudgedTree } from "../decide/verdict.ts";
 import { treeVerdicts } from "../decide/verdict.ts";
-import { isPass, resultAfterMove, verificationsIn } from "../decide/verification-results.ts";
+import { isPassingResult, resultAfterMove, verificationsIn } from "../decide/verification-results.ts";
 import { verificationsThatAre } from "../decide/verification-rounds.ts";
 import { describeGates } from "./forecast.ts";
 import { podCauseIn } from "./pod-cause.ts";
@@ -19,7 +19,7 @@ const leftOutWords = {
   noParent: "it was restored, and waits for its parent",
 } as const;
 
-/** The rows, the most urgent first. Without `hasNamespaces`, the scheduler knows no stage and no window. */
+/** The rows of the trees, the most urgent first. Without `hasNamespaces`, the scheduler knows no stage and no window. */
 export function treeRowsOf(trees: readonly JudgedTree[], hasNamespaces: boolean): readonly TreeRow[] {
   const rows = trees.map((judged): TreeRow => {
     const { standing, verdict, hasStages } = judged;
@@ -64,5 +64,5 @@ function verificationOf({ is, tree, round }: Standing): TreeRow["verification"] 
   const results = verifications.map(resultAfterMove);
   if (results.some((each) => each?.failure !== undefined)) return "failed";
   if (is === "moving" || verificationsThatAre("open", round).length > 0) return "due";
-  return results.every(isPass) ? "passed" : "not run";
+  return results.every(isPassingResult) ? "passed" : "not run";
 }

@@ -7,8 +7,8 @@ import type { RolloutStage } from "../../definition/kind-definition.ts";
 import { listSome } from "../../definition/names.ts";
 import type { ReleaseRecord } from "../../definition/release-record.ts";
 import type { Member } from "../decide/trees.ts";
-import { keysOf } from "../decide/trees.ts";
-import type { Calendar } from "../stored/calendar.ts";
+import { memberKeysOf } from "../decide/trees.ts";
+import type { NamespaceCalendar } from "../stored/calendar.ts";
 import type { RunningAction } from "../stored/instance.ts";
 import type { Kind } from "../stored/kind.ts";
 
@@ -21,7 +21,7 @@ export function stageTitleOf({ namespaceSelector = "all other namespaces" }: Rol
 }
 
 /** Names the window of a namespace, and says when it opens. Returns `undefined` if it is open. */
-export function describeWindow(namespace: string, calendar: Calendar): string | undefined {
+export function describeWindow(namespace: string, calendar: NamespaceCalendar): string | undefined {
   const window = calendar.windowOf(namespace);
   if (window.state === "open") return undefined;
   const fact =
@@ -33,24 +33,24 @@ export function describeAction({ name, kind, key }: RunningAction): string {
   return `the end of the action ${name} of ${kind} ${key}`;
 }
 
-export function listKeys(members: readonly Member[]): string {
-  return listSome(keysOf(members), ", ", 3);
+export function listMemberKeys(members: readonly Member[]): string {
+  return listSome(memberKeysOf(members), ", ", 3);
 }
 
 /** How a command names a rollout: `Site`, or `Site --release`. */
-export function commandTargetOf(
+export function commandArgumentsOf(
   kind: string,
   status: { readonly release?: Pick<ReleaseRecord, "revisions"> | undefined } | undefined,
 ): string {
   return (status?.release?.revisions.length ?? 0) > 1 ? `${kind} --release` : kind;
 }
 
-export function commandTargetOfKind(kind: Kind): string {
-  return commandTargetOf(titleOfKind(kind), { release: kind.state });
+export function commandArgumentsOfKind(kind: Kind): string {
+  return commandArgumentsOf(titleOfKind(kind), { release: kind.state });
 }
 
 export function resumeCommand(kind: Kind): string {
-  return remedy("Resume", commandTargetOfKind(kind));
+  return remedy("Resume", commandArgumentsOfKind(kind));
 }
 
 /** Says that a revision is withdrawn, and what to do. `resume` can bring back only the `latest` one. */

@@ -1,29 +1,29 @@
 import type { JsonObject } from "@slipway/objects";
 import { groupBy } from "@slipway/objects/facts";
-import type { Defect } from "./find-defects.ts";
+import type { ChildDefect } from "./find-defects.ts";
 import type { TrialResult } from "./trial-result.ts";
 
 interface Retrial {
-  defectsOf(order: TrialResult): readonly Defect[];
+  defectsOf(order: TrialResult): readonly ChildDefect[];
   /** Other specs, in which a defect would vanish if this one were its cause. */
   variantsOf(spec: JsonObject): readonly JsonObject[];
   order(spec: JsonObject): Promise<TrialResult>;
 }
 
 /** Returns a warning for each defect that is the code's own. Only a doubtful one costs further renders. */
-export async function confirmDefects(
+export async function confirmChildDefects(
   kind: string,
   orders: readonly TrialResult[],
   retrial: Retrial,
 ): Promise<readonly string[]> {
-  const results = new Map<string, { order: TrialResult; defects: readonly Defect[] }>();
+  const results = new Map<string, { order: TrialResult; defects: readonly ChildDefect[] }>();
   const tried = new Set<string>();
   const add = (order: TrialResult): void => {
     const key = JSON.stringify(order.spec);
     if (!tried.has(key) && order.failure === undefined) results.set(key, { order, defects: retrial.defectsOf(order) });
     tried.add(key);
   };
-  const holds = ({ id, evidence, isExpectedIn }: Defect): boolean =>
+  const holds = ({ id, evidence, isExpectedIn }: ChildDefect): boolean =>
     [...results.values()].every(
       ({ order, defects }) =>
         !isExpectedIn?.(order) || defects.some((each) => each.id === id && each.evidence === evidence),

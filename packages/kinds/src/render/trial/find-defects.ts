@@ -13,14 +13,14 @@ import {
 import { isHook, readField } from "@slipway/objects/facts";
 import type { StructuralSchema } from "@slipway/objects/schema";
 import type { KindSpec } from "../../definition/kind-definition.ts";
-import { isMadeUp, type SpecValue, specValuesIn } from "../../schema/sample-edits.ts";
+import { isMadeUpValue, type SpecValue, specValuesIn } from "../../schema/sample-edits.ts";
 import { describeChild, secretsNotAllowed } from "../forbidden-child.ts";
 import { findGiveUpProblem } from "../given-up-fields.ts";
-import { findForbiddenOffline } from "../offline.ts";
+import { whyChildForbiddenOffline } from "../offline.ts";
 import type { ChildChecker } from "./child-checker.ts";
 import type { TrialResult } from "./trial-result.ts";
 
-export interface Defect {
+export interface ChildDefect {
   /** An id that is the same in each render with this defect. */
   readonly id: string;
   readonly message: string;
@@ -32,16 +32,20 @@ export interface Defect {
 
 type Steps = SpecValue["steps"];
 
-export function findDefects(order: TrialResult, kind: KindSpec, checker: ChildChecker | undefined): readonly Defect[] {
+export function findChildDefects(
+  order: TrialResult,
+  kind: KindSpec,
+  checker: ChildChecker | undefined,
+): readonly ChildDefect[] {
   const places = specValuesIn(kind.schema.spec, order.spec);
   const namespace = kind.scope === "Cluster" ? "" : "default";
   const invalid = checker?.check(order.children) ?? [];
   const ofWhole = new Set(order.problems);
-  const defects = order.compiled.flatMap((compiled, index): readonly Defect[] => {
+  const defects = order.compiled.flatMap((compiled, index): readonly ChildDefect[] => {
     const child = order.children[index] as KubernetesObject; // the lists are parallel
-    const forbidden = [...findForbiddenOffline(kind, namespace, compiled)];
+    const forbidden = [...whyChildForbiddenOffline(kind, namespace, compiled)];
     for (const message of forbidden) ofWhole.delete(message);
-    if (places.some((each) => isMadeUp(each) && (each.value === child.kind || each.value === child.apiVersion)))
+    if (places.some((each) => isMadeUpValue(each) && (each.value === child.kind || each.value === child.apiVersion)))
       return [];
     const own = invalid.filter((each) => each.index === index);
     const mark =
@@ -61,7 +65,7 @@ export function findDefects(order: TrialResult, kind: KindSpec, checker: ChildCh
   if (order.hasSecrets && !kind.creates.includes("secrets"))
     defects.push({ id: "secret()", message: secretsNotAllowed });
   if (order.hasRead) return defects;
-  const isExpectedIn = places.some(isMadeUp) ? (): boolean => true : undefined;
+  const isExpectedIn = places.some(isMadeUpValue) ? (): boolean => true : undefined;
   return [...defects, ...Array.from(ofWhole, (message) => ({ id: message, message, isExpectedIn }))];
 }
 
@@ -99,7 +103,7 @@ interface Subject {
 function judge(
   { code, severity, field, fact }: ReturnType<ChildChecker["check"]>[number],
   { compiled, child, schema, order, places }: Subject,
-): Defect | undefined {
+): ChildDefect | undefined {
   const steps = stepsOf(field);
   const value = readField(child, steps);
   const message = [describeChild(compiled), field, fact].filter(Boolean).join(": ");
@@ -113,13 +117,13 @@ function judge(
     return steps.at(-1) === "key" || places.some((each) => each.value === steps.at(-1)) ? undefined : certain;
   if (hasWrongType(value, steps, schema))
     return sources.every(({ node }) => node.type !== undefined) ? certain : undefined;
-  if (sources.some(isMadeUp)) return undefined;
+  if (sources.some(isMadeUpValue)) return undefined;
   const isScalar = value !== undefined && typeof value !== "object";
   const isBlank = isScalar && (!value || String(value).includes("undefined"));
   if ((order.hasRead && !isScalar) || (isBlank && (order.hasRead || order.hasObserved))) return undefined;
   if (severity === "warning" && order.isPartial) return undefined;
   const isOffered = typeof value === "string" && sources.length > 0; // as a default, or in an enum
-  if (severity === "error" && (isOffered || !places.some(isMadeUp))) return certain;
+  if (severity === "error" && (isOffered || !places.some(isMadeUpValue))) return certain;
   const isExpectedIn = (other: TrialResult): boolean =>
     other.compiled.some(
       ({ component }, index) =>
