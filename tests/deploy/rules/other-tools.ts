@@ -1,7 +1,8 @@
 import { gzipSync } from "node:zlib";
+import { changesOf, deleteSet } from "@slipway/deploy";
 import { forbidden, type JsonObject, type KubeClient } from "@slipway/objects";
 import { expect } from "vitest";
-import { configMap } from "../deploy-contract.ts";
+import { collect, configMap } from "../deploy-contract.ts";
 import { patched, type Shop, type ShopTest, secret } from "./shop.ts";
 
 const label = (name: string, value = "store"): JsonObject => ({ labels: { [name]: value } });
@@ -14,6 +15,7 @@ const tools: [name: string, manager: string, mark: JsonObject][] = [
   ["Flux (store)", "kustomize-controller", fluxMark],
   ["Flux (store)", "helm-controller", { ...helmMark, ...label("helm.toolkit.fluxcd.io/name") }],
   ["Argo CD (store)", "argocd-controller", annotation("argocd.argoproj.io/tracking-id")],
+  ["Argo CD (store)", "argocd-controller", label("argocd.argoproj.io/instance")],
   ["OPM (store)", "opm-cli", label("module-instance.opmodel.dev/name")],
   ["OPM (opm-controller)", "opm-controller", label("app.kubernetes.io/managed-by", "opm-controller")],
   ["Timoni (store)", "timoni", label("instance.timoni.sh/name")],
@@ -23,6 +25,29 @@ const tools: [name: string, manager: string, mark: JsonObject][] = [
 
 const stays = configMap("stays");
 const moved = (metadata: JsonObject = {}): JsonObject => configMap("moved", { a: "1" }, metadata);
+
+const claim = {
+  apiVersion: "v1",
+  kind: "PersistentVolumeClaim",
+  metadata: { name: "data", ...helmMark },
+  spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+};
+const wipe = configMap("wipe", {}, { annotations: { "helm.sh/hook": "pre-delete,post-delete" } });
+
+/** Deletes the set, and returns the notes of its last plan. */
+async function deleteWithNotes(shop: Shop, atPrompt?: () => Promise<void>): Promise<readonly string[]> {
+  let texts: readonly string[] = [];
+  const events = deleteSet(shop.client, {
+    set: shop.set,
+    async confirm(_removals, _hooks, notes = []) {
+      texts = notes.map(({ text }) => text);
+      await atPrompt?.();
+      return true;
+    },
+  });
+  await collect(events);
+  return texts;
+}
 
 async function applyAs(shop: Shop, fieldManager: string, object: JsonObject): Promise<void> {
   await shop.client.apply(patched(object, { metadata: { namespace: shop.namespace } }), { fieldManager });
@@ -61,11 +86,80 @@ export function otherTools(test: ShopTest): void {
     ["a mark that a restore has written", "velero-server", helmMark, "delete"],
     ["a manager beside another tool's mark", "helm", fluxMark, "delete"],
     ["a true mark beside a copied one", "helm", { ...fluxMark, ...helmMark }, "forget"],
-    ["Argo CD's other label", "argocd-controller", label("argocd.argoproj.io/instance"), "forget"],
   ])("pruning judges %s", async ([, manager, mark, action], { shop }) => {
     await shop.apply([stays, moved()]);
     await applyAs(shop, manager, moved(mark));
     expect((await shop.apply([stays])).plan).toEqual([`${action} ConfigMap/moved`]);
+  });
+
+  test.for(tools)("adopting takes a member back from %s, as %s", async ([, manager, mark], { shop }) => {
+    await shop.apply([stays, moved()]);
+    await applyAs(shop, manager, moved(mark));
+    expect((await shop.apply([stays, moved()])).plan).toEqual([]);
+    const adoption = await shop.apply([stays, moved()], { adopts: true });
+    expect(adoption).toMatchObject({ plan: ["adopt ConfigMap/moved"], releases: [] });
+    expect((await shop.apply([stays])).plan).toEqual(["delete ConfigMap/moved"]);
+  });
+
+  test("taking a member back retires the release that lists it", async ({ shop }) => {
+    await shop.apply([stays, moved(helmMark)]);
+    await storeRelease(shop, [["deployed", moved()]]);
+    for (const plan of [["adopt ConfigMap/moved"], []])
+      expect((await shop.apply([stays, moved(helmMark)], { onlyAdopts: true })).plan).toEqual(plan);
+    expect(await shop.get("v1", "Secret", "sh.helm.release.v1.store.v1")).toBeUndefined();
+  });
+
+  test("a release that has let an object go outlasts its adoption", async ({ shop }) => {
+    await applyAs(shop, "helm", moved(helmMark));
+    await storeRelease(shop, [["deployed", stays]]);
+    expect((await shop.apply([moved()], { adopts: true })).plan).toEqual(["adopt ConfigMap/moved"]);
+    expect(await shop.get("v1", "Secret", "sh.helm.release.v1.store.v1")).toBeDefined();
+  });
+
+  test("an object of two tools is taken from both, with the keep mark of each advised", async ({ shop }) => {
+    await applyAs(shop, "kustomize-controller", moved(fluxMark));
+    await applyAs(shop, "argocd-controller", moved(annotation("argocd.argoproj.io/tracking-id")));
+    const remedy = expect.stringMatching(/prune: disabled and remove.*Prune=false and remove/);
+    expect(changesOf(await shop.plan([moved()]))).toMatchObject([
+      { reason: "it belongs to Flux (store) and Argo CD (store)", remedy },
+    ]);
+    await shop.apply([moved()], { adopts: true });
+    expect((await shop.delete()).summary).toMatchObject({ deleted: 1 });
+  });
+
+  test("a copy of Argo CD's label needs no consent", async ({ shop }) => {
+    await applyAs(shop, "velero-server", moved(label("argocd.argoproj.io/instance")));
+    expect((await shop.apply([moved()])).plan).toEqual(["adopt ConfigMap/moved"]);
+  });
+
+  const keptByHelm = patched(helmMark, { annotations: { "helm.sh/resource-policy": "keep" } });
+  test.for<[string, (shop: Shop) => Promise<unknown>]>([
+    ["Flux", (shop) => applyAs(shop, "kustomize-controller", moved(fluxMark))],
+    ["helm", (shop) => applyAs(shop, "helm", moved(keptByHelm))],
+    ["set", (shop) => shop.apply([moved()], { adopts: true }, "next")],
+  ])("delete hooks do not run once a member has moved to %s", async ([owner, move], { shop }) => {
+    await shop.apply([stays, moved(), wipe]);
+    await move(shop);
+    const note = expect.stringMatching(`hook does not run, because .*/moved has moved to ${owner}`);
+    expect(await deleteWithNotes(shop)).toEqual([note, note]);
+    for (const name of ["wipe", "stays", "slipway-shop"])
+      expect(await shop.get("v1", "ConfigMap", name)).toBeUndefined();
+  });
+
+  test("delete hooks do not run if a member moves during the prompt", async ({ shop }) => {
+    await shop.apply([moved(), wipe]);
+    expect(await deleteWithNotes(shop, () => applyAs(shop, "helm", moved(helmMark)))).toHaveLength(2);
+    expect(await shop.get("v1", "ConfigMap", "wipe")).toBeUndefined();
+  });
+
+  test("data waits for its delete hooks until the moved member has left the set", async ({ shop }) => {
+    await shop.apply([claim, stays, moved(), wipe]);
+    await applyAs(shop, "kustomize-controller", moved(fluxMark));
+    expect((await shop.delete()).failures.join()).toContain("may have to save its data");
+    expect(await shop.read(stays, "data")).toBeDefined();
+    expect((await shop.apply([claim, stays, wipe])).plan).toEqual(["forget ConfigMap/moved"]);
+    expect((await shop.delete()).failures).toEqual([]);
+    expect(await shop.get("v1", "ConfigMap", "wipe")).toBeDefined();
   });
 
   test("a tool that holds only a finalizer has not taken the object", async ({ shop }) => {
@@ -96,8 +190,6 @@ export function otherTools(test: ShopTest): void {
   });
 
   test("a claim that has moved needs no consent to leave the set", async ({ shop }) => {
-    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-    const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data", ...helmMark }, spec };
     await shop.apply([stays, claim]);
     await storeRelease(shop, [["deployed", claim]]);
     expect((await shop.apply([stays])).plan).toEqual(["forget PersistentVolumeClaim/data"]);

@@ -62,13 +62,14 @@ export async function removeSet(
     timeoutMs: Math.round(flags.timeout * 1000),
     stop: host.interrupted,
     runsHooks: flags.hooks,
-    async confirm(removals, hooks = []) {
+    async confirm(removals, hooks = [], skippedHooks = []) {
       const isEmpty = removals.length + hooks.length === 0;
       // A set of nothing but hooks has a record too.
       const isMissing = isEmpty && (await readRecord(cluster.client, cluster.set)).parent === undefined;
       if (isMissing) await onMissing?.(cluster.client);
       const readers = await findSharedReads(deletedRefs(removals), cluster.client, host.interrupted);
       const notes = [
+        ...skippedHooks,
         ...(await noteDeletedData(deletedRefs(removals), cluster.client, host.interrupted)),
         ...readers.map(({ kind, text }) => ({ object: kind, text })),
       ];

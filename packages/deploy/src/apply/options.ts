@@ -1,4 +1,4 @@
-import type { Removal } from "../model/change.ts";
+import type { Note, Removal } from "../model/change.ts";
 import type { HookStep } from "../model/hook.ts";
 import type { PlanOptions } from "../plan/options.ts";
 import type { Plan } from "../plan/plan.ts";
@@ -34,6 +34,8 @@ export interface DeleteOptions
     DeployOptions,
     "set" | "timeoutMs" | "holder" | "version" | "host" | "signal" | "stop" | "mayDelete" | "concurrency" | "runsHooks"
   > {
-  /** As for {@link DeployOptions.confirm}. */
-  readonly confirm?: ((removals: readonly Removal[], hooks?: readonly HookStep[]) => Promise<boolean>) | undefined;
+  /** As for {@link DeployOptions.confirm}. The notes name the hooks that do not run. */
+  readonly confirm?:
+    | ((removals: readonly Removal[], hooks?: readonly HookStep[], notes?: readonly Note[]) => Promise<boolean>)
+    | undefined;
 }

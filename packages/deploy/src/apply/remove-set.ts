@@ -5,6 +5,7 @@ import { survey } from "../live/survey.ts";
 import type { Removal } from "../model/change.ts";
 import type { HookStep } from "../model/hook.ts";
 import { masked } from "../model/printable-step.ts";
+import { withoutHooksOnMoved } from "../plan/moved-hooks.ts";
 import { hasProtected } from "../plan/protected-members.ts";
 import { confirmRemovals, planRemovals } from "../plan/prune.ts";
 import { keepDeleteHooks, planDeleteHooks } from "./keep-delete-hooks.ts";
@@ -26,9 +27,11 @@ export async function removeSet(run: Run, confirm: DeleteOptions["confirm"]): Pr
     signal,
   );
   const pruning = { ...run.context, set, kinds, desired: new Map(), mayDelete, isDeletion: true };
-  const removals = await planRemovals(stored.record, present, pruning);
-  const hooks = hasProtected(removals) ? [] : await planDeleteHooks(stored.hooks, run);
-  if (confirm !== undefined && !(await run.ask(() => confirm(removals.map(masked), hooks.map(masked))))) return;
+  const planned = await planRemovals(stored.record, present, pruning);
+  const due = hasProtected(planned) ? [] : await planDeleteHooks(stored.hooks, run);
+  const { removals, hooks, skipped } = await withoutHooksOnMoved(planned, due, pruning);
+  if (confirm !== undefined && !(await run.ask(() => confirm(removals.map(masked), hooks.map(masked), skipped))))
+    return;
   if (stored.parent === undefined) return run.finish();
 
   const isHome = ({ action, ref }: Removal): boolean =>
@@ -37,18 +40,27 @@ export async function removeSet(run: Run, confirm: DeleteOptions["confirm"]): Pr
     if (isStale) return undefined;
     const current = await confirmRemovals(removals, stored.record, pruning);
     if (hasProtected(current)) return current.filter(({ action }) => action === "blocked"); // they are only reported
+    if ((await withoutHooksOnMoved(current, hooks, pruning)).skipped.length > 0) return undefined;
     await removeMembers(
       current.filter((removal) => !isHome(removal)),
       hooks,
-      stored,
+      skipped.length === 0 ? stored : await dropHooks(stored, run),
       run,
     );
     return current.filter(isHome);
   });
-  if (home === undefined) return removeSet(run, confirm); // another run has changed the set
+  if (home === undefined) return removeSet(run, confirm); // another run has changed the set, or a member has just moved
   // The home namespace contains the lease, so it is deleted after the release. It takes the record with it.
   if (run.mayContinue) await removeObjects(home, run.context);
   run.finish();
+}
+
+/** The moved members leave the record, so a run that finishes an interrupted deletion could not know to skip the hooks. */
+async function dropHooks(stored: StoredRecord, run: Run): Promise<StoredRecord> {
+  run.warn("the delete hooks are dropped, because members of the set have moved");
+  const written = await run.writeRecord(stored.record, { ...stored, hooks: undefined });
+  await keepDeleteHooks([], run);
+  return written;
 }
 
 /** The record and the stored hooks stay until the last hook has succeeded, so that the next run can finish. */

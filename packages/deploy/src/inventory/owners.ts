@@ -72,6 +72,14 @@ function namesOtherObject(id: string, live: KubernetesObject): boolean {
   return name !== live.metadata.name || namespace !== (live.metadata.namespace || namespace);
 }
 
+/** The label that installations of Argo CD usually choose instead of the default one. */
+const argoLabel: Mark = {
+  tool: "Argo CD",
+  label: "argocd.argoproj.io/instance",
+  managers: ["argocd-controller"],
+  advice: argoAdvice,
+};
+
 /** @see github.com/open-platform-model/library, opm/k8s/labels and opm/k8s/ownership */
 const opm: Mark = {
   tool: "OPM",
@@ -87,19 +95,21 @@ const yoke: Mark = {
   advice: "Stop applying the release, take the object over with --adopt, then remove it from the flight.",
 };
 
-/** The first match wins. Objects of Flux's helm-controller also carry the marks of helm, and those of kro that of an ApplySet. */
+/** After the first match, a mark counts only with its manager. Objects of Flux's helm-controller also carry the marks of helm, and those of kro that of an ApplySet. */
 const marks: readonly Mark[] = [
   {
     tool: "Flux",
     label: "kustomize.toolkit.fluxcd.io/name",
     managers: ["kustomize-controller"],
-    advice: "Suspend the Kustomization or remove the object from it, then take it over with --adopt.",
+    advice:
+      "Annotate it with kustomize.toolkit.fluxcd.io/prune: disabled and remove it from the Kustomization, then take it over with --adopt.",
   },
   {
     tool: "Flux",
     label: "helm.toolkit.fluxcd.io/name",
     managers: ["helm-controller"],
-    advice: "Suspend the HelmRelease or remove the object from its chart, then take it over with --adopt.",
+    advice:
+      "Annotate it with helm.sh/resource-policy: keep and remove it from the HelmRelease's chart, then take it over with --adopt.",
   },
   {
     tool: "Argo CD",
@@ -163,6 +173,7 @@ const marks: readonly Mark[] = [
     managers: ["kubectl"],
     advice: "Remove it from the ApplySet, then take it over with --adopt.",
   },
+  { ...argoLabel, needsManager: true },
 ];
 
 /** Whether a field manager is that of a set, of an instance, or of a tool that marks its objects. */
@@ -171,31 +182,53 @@ export function isOwnersManager(manager: string): boolean {
   return isTool || setOfManager(manager) !== undefined || isParentManager(manager);
 }
 
-/** Returns the owner that would reclaim the object from the set whose field manager is `manager`. */
+/** Returns the owners, as one, that would reclaim the object from the set whose field manager is `manager`. */
 export function ownerOf(live: KubernetesObject, manager: string): Owner | undefined {
+  const first = owningSetOf(live, manager) ?? markedOwnerOf(live);
+  return first === undefined ? unmarkedOwnerOf(live, manager) : unite([first, ...managingOwnersOf(live)]);
+}
+
+function owningSetOf(live: KubernetesObject, manager: string): Owner | undefined {
   const set = otherSetOf(live, manager);
-  if (set !== undefined) {
-    return {
-      name: `set ${set.namespace}/${set.name}`,
-      managers: [fieldManagerOf(set)],
-      advice: "Take it over with --adopt first. Then remove it from the input of that set, which will not delete it.",
-    };
-  }
+  if (set === undefined) return undefined;
+  return {
+    name: `set ${set.namespace}/${set.name}`,
+    managers: [fieldManagerOf(set)],
+    advice: "Take it over with --adopt first. Then remove it from the input of that set, which will not delete it.",
+  };
+}
+
+function markedOwnerOf(live: KubernetesObject): Owner | undefined {
   const mark = marks.find((each) => nameIn(live, each) !== undefined);
-  if (mark === undefined) return unmarkedOwnerOf(live, manager);
+  if (mark === undefined) return undefined;
   return { name: describeMark(live, mark), managers: [...mark.managers, ...helmManagersOf(live)], advice: mark.advice };
 }
 
+/** One tool may have several marks on an object. They share their advice, and the first one names the tool. */
+function unite(owners: readonly Owner[]): Owner {
+  const distinct = owners.filter((owner) => owner === owners.find(({ advice }) => advice === owner.advice));
+  return {
+    name: distinct.map(({ name }) => name).join(" and "),
+    managers: distinct.flatMap(({ managers }) => managers),
+    advice: distinct.map(({ name, advice }, index) => (index === 0 ? advice : `For ${name}: ${advice}`)).join(" "),
+  };
+}
+
 /**
- * Names the tool that has both its mark and its field manager on the object. A mark alone may have outlasted an adoption, or
- * have been copied by a chart or a restore.
+ * Names the tools that have both their mark and their field manager on the object. A mark alone may have outlasted an adoption,
+ * or have been copied by a chart or a restore.
  */
 export function managingToolOf(live: KubernetesObject): string | undefined {
-  const writers = managedFieldsOf(live).filter(isOfContent);
-  const mark = [...marks, argoLabel].find(
-    (each) => nameIn(live, each) !== undefined && writers.some(({ manager }) => each.managers.includes(manager)),
-  );
-  return mark && describeMark(live, mark);
+  const owners = managingOwnersOf(live);
+  return owners.length === 0 ? undefined : unite(owners).name;
+}
+
+function managingOwnersOf(live: KubernetesObject): readonly Owner[] {
+  const writes = ({ managers }: Mark): boolean =>
+    managedFieldsOf(live).some((entry) => managers.includes(entry.manager) && isOfContent(entry));
+  return marks
+    .filter((mark) => nameIn(live, mark) !== undefined && writes(mark))
+    .map((mark) => ({ name: describeMark(live, mark), managers: mark.managers, advice: mark.advice }));
 }
 
 /** Flux writes the status and the finalizer of its own kinds under the name by which it applies others. */
@@ -264,14 +297,6 @@ function trackingMarkOf(live: KubernetesObject): Mark | undefined {
     (each) => (each.tool === "Flux" || each.tool === "Argo CD") && nameIn(live, each) !== undefined,
   );
 }
-
-/** The label that installations of Argo CD usually choose instead of the default one. */
-const argoLabel: Mark = {
-  tool: "Argo CD",
-  label: "argocd.argoproj.io/instance",
-  managers: ["argocd-controller"],
-  advice: argoAdvice,
-};
 
 /** Terraform and Pulumi keep their state elsewhere, and controllers use owner references. */
 function unmarkedOwnerOf(live: KubernetesObject, own: string): Owner | undefined {

@@ -26,6 +26,8 @@ export interface ExamineContext {
   /** Whether to adopt objects from tools that would otherwise reclaim them. */
   readonly adopts: boolean;
   readonly adoptsFrom?: ((set: DeploySet) => boolean) | undefined;
+  /** The members that another tool has taken, and that are adopted again. @default none */
+  readonly takesBack?: ReadonlySet<ObjectKey> | undefined;
   /** Field managers whose fields are taken over besides those of kubectl apply. */
   readonly takesFrom: ReadonlySet<string>;
   /** Says how to get the right to patch claims. @default advice for a user */

@@ -71,7 +71,7 @@ async function examineObject(
   }
   const ignored = (context.ignoresLiveMarks ? undefined : ignoreMark(live)) ?? ignoreMark(target.body);
   if (ignored !== undefined) return leftAlone(ignored);
-  const isOwn = isMember(live, entry, context.manager);
+  const isOwn = isMember(live, entry, context.manager) && !context.takesBack?.has(target.key);
   const owner = isOwn ? undefined : ownerOf(live, context.manager);
   const formerSet = owner && otherSetOf(live, context.manager);
   if (owner !== undefined && !context.adopts && !(formerSet && context.adoptsFrom?.(formerSet))) {

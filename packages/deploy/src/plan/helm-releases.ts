@@ -41,8 +41,8 @@ const recordKinds = [
   { group: "", version: "v1", kind: "ConfigMap" }, // with HELM_DRIVER=configmap
 ] as const;
 
-/** Finds the releases whose objects `changes` would adopt. */
-export function findReleases(
+/** Finds the releases whose objects `changes` would adopt. An annotation may name one that is gone, or that has let the object go. */
+export async function findReleases(
   changes: Iterable<Change>,
   isDesired: (key: ObjectKey) => boolean,
   client: KubeClient,
@@ -52,7 +52,15 @@ export function findReleases(
   const adopted = [...changes].flatMap((change) =>
     change.action === "adopt" ? [{ ...change.target.body, metadata: change.live.metadata }] : [],
   );
-  return findReleasesOf(adopted, isDesired, client, options);
+  const releases: HelmRelease[] = [];
+  for (const release of await findReleasesOf(adopted, isDesired, client, options)) {
+    const { namespace, name } = release;
+    const records = await listRecords(namespace, `owner=helm,name=${name}`, client, { signal: options.signal });
+    const keys = (await refsOfRelease(records, client, options)).map(formatObjectKey);
+    const hasOnlyOthers = keys.length > 0 && !keys.some(isDesired);
+    if (records.length > 0 && !hasOnlyOthers) releases.push(release);
+  }
+  return releases;
 }
 
 /** The release that an object's annotations name. It need not exist. */

@@ -1,17 +1,21 @@
-/** Spares the members of a set that another tool has taken over. */
+/** Finds and spares the members of a set that another tool has taken over. */
 import {
   type ApiResource,
   dns1123Label,
   formatObjectKey,
+  formatReference,
   type KubeClient,
   type KubernetesObject,
   type NamespacedName,
   type ObjectKey,
+  type ObjectRef,
   type RequestOptions,
 } from "@slipway/objects";
 import { hasStatusCode } from "@slipway/objects/facts";
 import { managingToolOf } from "../inventory/owners.ts";
-import type { Removal } from "../model/change.ts";
+import type { Survey } from "../live/survey.ts";
+import type { Note, Removal } from "../model/change.ts";
+import type { Target } from "../model/target.ts";
 import { listRecords, refsOfRelease, releaseNamedBy } from "./helm-releases.ts";
 
 interface Reader extends RequestOptions {
@@ -21,28 +25,65 @@ interface Reader extends RequestOptions {
 
 type ReleaseContents = ReadonlySet<ObjectKey> | "forbidden";
 
-/** Returns a function that calls off the deletion of a member which has moved. It reads each Helm release once. */
-export function sparingMoved(
-  reader: Reader,
-): (removal: Removal, live: KubernetesObject | undefined) => Promise<Removal> {
+/** Who has a member now. */
+export interface Move {
+  /** `helm (shop)` */
+  readonly owner: string;
+  /** Why the move is not certain, and what to do about that. */
+  readonly doubt?: string;
+}
+
+/** Returns a function that finds the tool to which a member has moved. It reads each Helm release once. */
+export function findingMoves(reader: Reader): (ref: ObjectRef, live: KubernetesObject) => Promise<Move | undefined> {
   const releases = new Map<string, Promise<ReleaseContents>>();
-  return async (removal, live) => {
-    const { action, ref } = removal;
-    if (live === undefined || (action !== "delete" && action !== "blocked")) return removal;
-    const movedTo = (tool: string): Removal => ({ action: "forget", ref, live, reason: `it moved to ${tool}` });
+  return async (ref, live) => {
     const tool = managingToolOf(live);
-    if (tool !== undefined) return movedTo(tool);
+    if (tool !== undefined) return { owner: tool };
 
     // Helm 3 leaves no field manager on an object that it takes over unchanged.
     const release = releaseNamedBy(live);
-    if (release === undefined) return removal;
+    if (release === undefined) return undefined;
     const id = `${release.namespace}/${release.name}`;
     const reading = releases.get(id) ?? readContents(release, reader);
     releases.set(id, reading);
     const contents = await reading;
-    if (contents === "forbidden") return { action: "blocked", ref, reason: describeDoubt(release) };
-    return contents.has(formatObjectKey(ref)) ? movedTo(`helm (${release.name})`) : removal;
+    const owner = `helm (${release.name})`;
+    if (contents === "forbidden") return { owner, doubt: describeDoubt(release) };
+    return contents.has(formatObjectKey(ref)) ? { owner } : undefined;
   };
+}
+
+/** Returns a function that calls off the deletion of a member which has moved. */
+export function sparingMoved(
+  reader: Reader,
+): (removal: Removal, live: KubernetesObject | undefined) => Promise<Removal> {
+  const findMove = findingMoves(reader);
+  return async (removal, live) => {
+    const { action, ref } = removal;
+    if (live === undefined || (action !== "delete" && action !== "blocked")) return removal;
+    const move = await findMove(ref, live);
+    if (move === undefined) return removal;
+    if (move.doubt !== undefined) return { action: "blocked", ref, reason: move.doubt };
+    return { action: "forget", ref, live, reason: `it moved to ${move.owner}` };
+  };
+}
+
+/** Finds the members that an adoption takes back, and warns of those whose owner cannot be told. */
+export async function findMovedMembers(
+  members: readonly Target[],
+  present: Survey,
+  reader: Reader,
+): Promise<{ readonly keys: ReadonlySet<ObjectKey>; readonly notes: readonly Note[] }> {
+  const findMove = findingMoves(reader);
+  const keys = new Set<ObjectKey>();
+  const notes: Note[] = [];
+  for (const { key, ref } of members) {
+    const live = present.live.get(key);
+    const move = live && (await findMove(ref, live));
+    if (move?.doubt !== undefined) notes.push({ object: formatReference(ref), text: move.doubt, isWarning: true });
+    else if (move !== undefined) keys.add(key);
+  }
+  return { keys, notes };
 }
 
 async function readContents(

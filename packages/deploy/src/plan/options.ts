@@ -34,7 +34,7 @@ export interface PlanOptions {
   readonly keepsUndeletable?: boolean | undefined;
   /** Work on these objects of the input only. The others stay as they are, and nothing is deleted. @default all */
   readonly selects?: ((target: Target) => boolean) | undefined;
-  /** Only adopt existing objects that are not yet in the set. Implies `adopts` and deletes nothing. @default false */
+  /** Only adopt existing objects that are not yet in the set, or have moved to another tool. Implies `adopts` and deletes nothing. @default false */
   readonly onlyAdopts?: boolean | undefined;
   /** Create the home namespace if it is missing. It joins the set only if it is created this way. @default false */
   readonly createsNamespace?: boolean | undefined;

@@ -29,6 +29,7 @@ import { examineSync, type Sync } from "./examine-sync.ts";
 import { findReleases, type HelmRelease } from "./helm-releases.ts";
 import { type HookPlan, planHooks } from "./hooks.ts";
 import { awaitKind, refuseUnknownKinds } from "./late-kinds.ts";
+import { findMovedMembers } from "./moved-members.ts";
 import { guardMoves } from "./moves.ts";
 import { noteConsequences, noteNewClasses } from "./note-consequences.ts";
 import type { PlanOptions } from "./options.ts";
@@ -132,9 +133,12 @@ export async function planRun(
     const live = present.live.get(key);
     return live !== undefined && !isMember(live, stored.record.get(key), manager);
   };
+  const { adopts = onlyAdopts } = options;
+  const members = adopts ? given.filter((target) => !isForeign(target)) : [];
+  const moved = await findMovedMembers(members, present, { client, kinds, signal });
   const targets = all.filter((target) => {
     if (target === home) return !isForeign(home) && !onlyAdopts;
-    return (selects?.(target) ?? true) && (!onlyAdopts || isForeign(target));
+    return (selects?.(target) ?? true) && (!onlyAdopts || isForeign(target) || moved.keys.has(target.key));
   });
   const isLive = (key: ObjectKey): boolean =>
     present.live.has(key) && !present.live.get(key)?.metadata.deletionTimestamp;
@@ -145,6 +149,8 @@ export async function planRun(
     kinds,
     host,
     isLive,
+    adopts,
+    takesBack: moved.keys,
   });
   const state = { present, stored, substitutions, sync, touched: new Set<ObjectKey>() };
   const examined = await explainTypeErrors(await examineAll(targets, state, context, concurrency));
@@ -165,6 +171,7 @@ export async function planRun(
   const notes = [
     ...(await noteConsequences(all, changes, removals, context)),
     ...(await noteNewClasses(changes, hookPlan.steps, context)),
+    ...moved.notes,
     ...prepared.notes,
     ...hookPlan.notes,
     ...order.notes,
@@ -409,6 +416,8 @@ function createContext(
     readonly kinds: readonly ApiResource[];
     readonly host: DeployHost;
     readonly isLive: (key: ObjectKey) => boolean;
+    readonly adopts: boolean;
+    readonly takesBack: ReadonlySet<ObjectKey>;
   },
 ): ExamineContext {
   const { set, client, kinds, host, signal, isLive, mayRecreate, recreates, policyOf } = options;
@@ -422,7 +431,8 @@ function createContext(
     kinds,
     checksCreations: options.checksCreations ?? true,
     estimates: options.estimates,
-    adopts: options.adopts ?? options.onlyAdopts ?? false,
+    adopts: options.adopts,
+    takesBack: options.takesBack,
     adoptsFrom: options.adoptsFrom,
     takesFrom: new Set(options.takesFrom),
     mayRecreate: ({ ref }) => mayRecreate?.(ref) ?? false,
