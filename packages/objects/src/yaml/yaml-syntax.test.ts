@@ -19,6 +19,11 @@ test.for<[string, JsonValue]>([
   ["&name [\none]", ["one"]],
   ['"one"# comment', "one"],
   ["[apply, -f, -]", ["apply", "-f", "-"]],
+  ["\n  |\n    one\n    two", "one\ntwo\n"],
+  ["\n  >-\n   one\n   two", "one two"],
+  ["\n\n#comment\n  |2-\n     one\n    two", " one\ntwo"],
+  ["&name\n  |+ # comment\n    one\n", "one\n\n"],
+  ["\n  |-", ""],
   ["{file: -}", { file: "-" }],
   [String.raw`["it\'s", "\\'", '\']`, ["it's", "\\'", "\\"]],
 ])("%j is read, and so is what follows it", ([text, value]) => {
@@ -35,6 +40,10 @@ test.for([
   ["a: [\"\\'\\'\", *b]\n", /^f:1:13: there is no anchor/],
 ] as const)("the error in %j is reported at its cause", ([text, message]) => {
   expect(() => read(text)).toThrow(message);
+});
+
+test.for(["a: 1\n|\n  b\n", "a:\n  b:\n|\n    c\n", "- a\n|\n  b\n"])("the block in %j belongs to nothing", (text) => {
+  expect(() => read(text)).toThrow(/^f:\d+:\d+: /);
 });
 
 test("fields after an unindented line are found at their place", () => {

@@ -64,6 +64,26 @@ function* withPlainApostrophes(step: Step): Step {
   }
 }
 
+/** The members of the package's parser that we rely on. All but `stack` are private. */
+interface ParserInternals {
+  readonly stack: readonly CST.Token[];
+  readonly atNewLine: boolean;
+  /** Whether the next lexeme is text, whatever it begins with. */
+  readonly atScalar: boolean;
+  indent: number;
+}
+
+/** kubectl takes a `|` or `>` in the column of a key or dash for its value, so such a header counts as indented. */
+function indentBlockHeader(parser: ParserInternals, lexer: LexerInternals): void {
+  const parent = parser.stack.at(-1);
+  if (parser.atScalar || !parser.atNewLine || (parent?.type !== "block-map" && parent?.type !== "block-seq")) return;
+  const { start = [], sep = start, value } = parent.items.at(-1) ?? {};
+  const lacksValue = value === undefined && sep.some(({ type }) => type === "map-value-ind" || type === "seq-item-ind");
+  if (!lacksValue || parser.indent !== parent.indent) return;
+  parser.indent += 1;
+  lexer.indentNext = parser.indent;
+}
+
 /** kubectl needs no blank between a quote, a bracket or a block's header and a comment. */
 const isTightComment = ({ message }: Error): boolean => message.startsWith("Comments must be separated");
 
@@ -75,10 +95,12 @@ export function parseDocuments(
 ): readonly Document.Parsed[] {
   const { Composer, Lexer, Parser } = library;
   if (Composer === undefined || Parser === undefined) return library.parseAllDocuments(text, options);
-  const parser = new Parser();
+  const [lexer, parser] = [new Lexer(), new Parser()];
   function* untilHopeless(): Generator<CST.Token> {
     let errors = 0;
-    for (const lexeme of new Lexer().lex(text)) {
+    for (const lexeme of lexer.lex(text)) {
+      if (lexeme[0] === "|" || lexeme[0] === ">")
+        indentBlockHeader(parser as unknown as ParserInternals, lexer as unknown as LexerInternals);
       for (const token of parser.next(lexeme)) {
         yield token;
         if (token.type === "error") errors += 1;
