@@ -154,7 +154,8 @@ export class ReleaseController implements Controller {
   ): Promise<number> {
     const { disableWait, disableWaitForJobs } = objectAt(release, "spec", fluxStatus.actionOf(release));
     const awaited = disableWait === true ? [] : (attempt.objects ?? []);
-    const unready = await findUnready(awaited, disableWaitForJobs !== true, cluster);
+    const isLegacy = objectAt(release, "spec", "waitStrategy").name === "legacy";
+    const unready = await findUnready(awaited, { waitsForJobs: disableWaitForJobs !== true, isLegacy }, cluster);
     if (unready === undefined) return this.#finish(release, inputs, attempt, cluster);
     if (!unready.hasFailed && cluster.host.now().getTime() < attempt.deadlineMs) {
       await forgetHook(release, cluster);
