@@ -65,7 +65,9 @@ describe.skipIf(helm === undefined)("what import finds by rendering (needs helm)
       },
     );
     expect(gone(stdout)).toEqual(["text", "count", "loud", "undeclared"]);
-    expect(topic(stdout, "Undeclared values with which")).toEqual(["strict; it changed ConfigMap/release-name data.strict"]);
+    expect(topic(stdout, "Undeclared values with which")).toEqual([
+      "strict; it changed ConfigMap/release-name data.strict",
+    ]);
     expect(topic(stdout, "Not judged")).toEqual(["extra.host"]);
   });
 
@@ -163,7 +165,7 @@ dbPassword: twice, url: "db://app:twice@db", adminPassword: $2a$10$abc, password
         ConfigMap/release-name data.script, changed by shortToken
         Secret/release-name data.a, changed by rawPassword
         ConfigMap/release-name data.logins, changed by dbPassword
-          same text: ConfigMap/release-name data.url
+          same text: ConfigMap/release-name data.url, changed by url
         ConfigMap/release-name data.url, changed by url
         ConfigMap/release-name data.logins, changed by adminPassword
         Pod/release-name spec.containers[web].env[ROOT_PASSWORD].value, in a line that no value was seen to change

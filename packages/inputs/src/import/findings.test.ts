@@ -140,6 +140,18 @@ test("a default login names its places, its overrides and its copies, unless the
   expect(await warnOfSharedDefaults(chartOf(defaults, template, { password: "mine" }))).toEqual([]);
 });
 
+test("a copy of a default names its own value, and a file with several defaults is named once", async () => {
+  const chart = chartOf({ user: "guest", password: "guest", pin: "abcd", code: "wxyz" }, (value) => [
+    object("Secret", "a", { stringData: { admin: value("password"), conf: `a=${value("pin")}\nb=${value("code")}` } }),
+    object("ConfigMap", "a", { data: { USER: value("user") } }),
+  ]);
+  expect(await linesOf(warnOfSharedDefaults(chart))).toEqual([
+    "Secret/a data.admin, changed by password",
+    "  same text: ConfigMap/a data.USER, changed by user",
+    "Secret/a data.conf, changed by pin, code",
+  ]);
+});
+
 test("what is gone is named with its places, and without a successor", async () => {
   const before = chartOf({ size: "1Gi", monitor: false, idle: "a" }, (value) => [
     object("PersistentVolumeClaim", "data", { spec: { size: value("size") } }),

@@ -1,9 +1,8 @@
 /** Finds the names of objects and the hosts that are the same in every release. */
 import type { KubernetesObject } from "@slipway/objects";
 import { groupBy } from "@slipway/objects/facts";
-import { mergeValues } from "@slipway/objects/internal";
 import { byName } from "../chart-trial.ts";
-import { type Entry, entriesOf, type Outline, placeOf } from "./outline.ts";
+import { entriesOf, type Outline, placeOf } from "./outline.ts";
 import type { Prober } from "./prober.ts";
 import {
   describeCopy,
@@ -11,11 +10,10 @@ import {
   fieldsWith,
   isLocal,
   mentionOf,
-  traceValues,
-  valuesAt,
+  traceTexts,
   warningWith,
 } from "./sightings.ts";
-import { isUnset, type Leaf, scalarsOf } from "./value-paths.ts";
+import { scalarsOf } from "./value-paths.ts";
 
 /** @param second the objects of a release with another name, by `Kind/name` */
 export async function warnOfFixedNames(
@@ -69,38 +67,4 @@ function replacedDefaults({ chart, given }: Prober, hosts: readonly string[]): s
   return scalarsOf(chart.defaults)
     .flatMap(({ path, value }) => (paths.includes(path) && value ? String(value) : []))
     .filter((text) => !hosts.some((host) => mentionOf(text).test(host)));
-}
-
-/**
- * Tries the values that hold one of the texts or a part of it, and returns a way to ask which of them change a text in a field.
- *
- * @param unsetPaths matches the unset values that are tried too
- */
-async function traceTexts(
-  prober: Prober,
-  texts: readonly string[],
-  unsetPaths: RegExp,
-): Promise<(text: string, entry: Entry) => Leaf[]> {
-  const overlaps = (part: unknown, text: string): boolean =>
-    typeof part === "string" && part !== "" && (text.includes(part) || mentionOf(text).test(part));
-  const mayChange = (leaf: Leaf, text: string): boolean =>
-    isUnset(leaf) ? unsetPaths.test(leaf.path) : overlaps(leaf.value, text);
-  const set = scalarsOf(mergeValues(prober.chart.defaults, prober.given)).filter(
-    (leaf) => !isUnset(leaf) && !prober.isLeftOut(leaf),
-  );
-  // An unset value may override or switch off what the others show, so the two sorts are tried apart.
-  const traces = await Promise.all(
-    [set, prober.leaves.filter(isUnset)].map((leaves) =>
-      traceValues(
-        prober,
-        leaves.filter((leaf) => texts.some((text) => mayChange(leaf, text))),
-      ),
-    ),
-  );
-  return (text, entry) =>
-    valuesAt(
-      entry,
-      traces.flat().filter(({ leaf }) => mayChange(leaf, text)),
-      (place) => entry.lines.length === 1 || prober.replacedAt(place).some((old) => overlaps(old.text, text)),
-    );
 }

@@ -10,7 +10,9 @@ import {
   describeSighting,
   fieldsWith,
   isLocal,
+  type Sighting,
   type Trace,
+  traceTexts,
   traceValues,
   valuesAt,
   warningWith,
@@ -35,49 +37,73 @@ export async function warnOfSharedDefaults(prober: Prober): Promise<string[]> {
   const others = found.filter((each) => !credentials.includes(each) && mayBeCredential(each));
   const unset = prober.leaves.filter((leaf) => isUnset(leaf) && !isReference(leaf) && namesCredential(leaf.path));
   const overrides = await traceValues(prober, credentials.length + others.length > 0 ? unset : []);
-  const describe = async (some: readonly UsedValue[]): Promise<string[]> => {
-    const lines = [...groupBy(some, ({ text }) => text)].map(async ([text, alike]) => [
-      ...describeText(text, alike, overrides, prober),
+  const describe = async (groups: Iterable<readonly UsedValue[]>): Promise<string[]> => {
+    const lines = [...groups].map(async (alike) => [
+      ...(await describeDefaults(alike, overrides, prober)),
       ...(await Promise.all(alike.map((each) => describeHashes(each, prober)))).flat(),
     ]);
     return (await Promise.all(lines)).flat();
   };
   return [
     ...warningWith("it has default credentials, which are the same in every release", [
-      ...(await describe(credentials)),
+      ...(await describe(groupBy(credentials, ({ text }) => text).values())),
       ...builtIn.map((entry) => `${placeOf(entry)}, in a line that no value was seen to change`),
     ]),
-    ...warningWith("its Secrets hold other defaults", await describe(others)),
+    ...warningWith("its Secrets hold other defaults", await describe(groupByTextOrPlace(others))),
   ];
 }
 
+/** A file in a Secret often has many defaults, and is named once for all of them. */
+function groupByTextOrPlace(values: readonly UsedValue[]): UsedValue[][] {
+  let groups: UsedValue[][] = [];
+  for (const value of values) {
+    const own = value.places.map(placeOf);
+    const isRelated = ({ text, places }: UsedValue): boolean =>
+      text === value.text || places.some((place) => own.includes(placeOf(place)));
+    const related = groups.filter((group) => group.some(isRelated));
+    groups = [...groups.filter((group) => !related.includes(group)), [...related.flat(), value]];
+  }
+  return groups;
+}
+
 /**
- * The places of one default, which is never printed itself.
+ * The places of some defaults, which are never printed themselves.
  *
- * @param holders the values that have it
- * @param overrides unset values, which may take its place
+ * @param holders the values that have them
+ * @param overrides unset values, which may take their place
  */
-function describeText(
-  text: string,
+async function describeDefaults(
   holders: readonly UsedValue[],
   overrides: readonly Trace[],
   prober: Prober,
-): string[] {
+): Promise<string[]> {
   const { outline } = prober.baseline;
-  const replacesText = (place: Entry): boolean => prober.replacedAt(place).some((old) => old.text === text);
+  const texts = [...new Set(holders.map(({ text }) => text))];
+  const replacesText = (place: Entry): boolean => prober.replacedAt(place).some((old) => texts.includes(old.text));
   const filled = entriesOf(outline).flatMap((entry) => {
     const values = valuesAt(entry, holders, () => true);
     return values.length === 0
       ? []
       : { place: placeOf(entry), values: [...values, ...valuesAt(entry, overrides, replacesText)] };
   });
-  // A default such as "password", or the product's name, stands in many places by chance.
-  const isCommon = ["password", "secret", prober.chart.metadata.name].includes(text);
-  const copies = (isCommon ? [] : fieldsWith(text, outline))
-    .filter((entry) => !isLocal(entry) && !filled.some(({ place }) => place === placeOf(entry)))
-    .map((entry) => ({ place: placeOf(entry), values: [] }));
+  const copies = await findCopies(texts, filled, prober);
   const unseen = holders.filter(({ places }) => places.length === 0).map(({ leaf }) => `the value ${leaf.path}`);
   return [...filled.map(describeSighting), ...unseen, ...copies.map(describeCopy)];
+}
+
+/** The places beside `filled` that have one of the texts. */
+async function findCopies(texts: readonly string[], filled: readonly Sighting[], prober: Prober): Promise<Sighting[]> {
+  // A default such as "password", or the product's name, stands in many places by chance.
+  const copies = texts
+    .filter((text) => !["password", "secret", prober.chart.metadata.name].includes(text))
+    .flatMap((text) => fieldsWith(text, prober.baseline.outline).map((entry) => ({ text, entry })))
+    .filter(({ entry }) => !isLocal(entry) && !filled.some(({ place }) => place === placeOf(entry)));
+  if (copies.length === 0) return [];
+  const valuesOf = await traceTexts(prober, texts);
+  return [...groupBy(copies, ({ entry }) => placeOf(entry))].map(([place, found]) => ({
+    place,
+    values: found.flatMap(({ text, entry }) => valuesOf(text, entry)),
+  }));
 }
 
 /** A mark does not show in a hash, so such a value is tried alone. A salted hash differs anyway, and shows nothing. */

@@ -1,7 +1,8 @@
 /** The places where something stands in a chart's output, with the values that were seen to change it there. */
+import { mergeValues } from "@slipway/objects/internal";
 import { type Change, type Entry, entriesOf, type Outline } from "./outline.ts";
 import { MARK, type Prober } from "./prober.ts";
-import type { Leaf } from "./value-paths.ts";
+import { isUnset, type Leaf, scalarsOf } from "./value-paths.ts";
 
 export interface Sighting {
   readonly place: string;
@@ -21,6 +22,40 @@ export async function traceValues(prober: Prober, leaves: readonly Leaf[]): Prom
     const places = effects.get(setting);
     return typeof places === "object" ? { leaf: setting.leaf, places } : [];
   });
+}
+
+/**
+ * Tries the values that hold one of the texts or a part of it, and returns a way to ask which of them change a text in a field.
+ *
+ * @param unsetPaths matches the unset values that are tried too
+ */
+export async function traceTexts(
+  prober: Prober,
+  texts: readonly string[],
+  unsetPaths?: RegExp,
+): Promise<(text: string, entry: Entry) => Leaf[]> {
+  const overlaps = (part: unknown, text: string): boolean =>
+    typeof part === "string" && part !== "" && (text.includes(part) || mentionOf(text).test(part));
+  const mayChange = (leaf: Leaf, text: string): boolean =>
+    isUnset(leaf) ? unsetPaths?.test(leaf.path) === true : overlaps(leaf.value, text);
+  const set = scalarsOf(mergeValues(prober.chart.defaults, prober.given)).filter(
+    (leaf) => !isUnset(leaf) && !prober.isLeftOut(leaf),
+  );
+  // An unset value may override or switch off what the others show, so the two sorts are tried apart.
+  const traces = await Promise.all(
+    [set, prober.leaves.filter(isUnset)].map((leaves) =>
+      traceValues(
+        prober,
+        leaves.filter((leaf) => texts.some((text) => mayChange(leaf, text))),
+      ),
+    ),
+  );
+  return (text, entry) =>
+    valuesAt(
+      entry,
+      traces.flat().filter(({ leaf }) => mayChange(leaf, text)),
+      (place) => entry.lines.length === 1 || prober.replacedAt(place).some((old) => overlaps(old.text, text)),
+    );
 }
 
 /**
