@@ -232,6 +232,24 @@ test("a security group without rules has a valid policy, which neither allows no
   }
 });
 
+const network = ["192.0.2.0/24"];
+test.for([
+  [{ ingress: [{ fromSG: ["web"], fromCIDR: network }] }, /ingress\[0\]: .* fromSG and fromCIDR. Write one rule/],
+  [{ egress: [{}, { toCIDR: network, toFQDNs: [{ matchName: "a.example" }] }] }, /egress\[1\]: .* toCIDR and toFQDNs/],
+  [{ egress: [{ toFQDNs: [{ matchName: "a.example", matchPattern: "*.example" }] }] }, /Write one entry for each/],
+  [{ ingress: [{ toPorts: [{ ports: [{ protocol: "TCP" }] }] }] }, /ports\[0\]: .* Name a port/],
+  [{ egress: [{ toSG: ["web"], toApp: [{ kind: "Redis", name: "a" }], toCIDR: [] }, { toCIDR: network }] }, /^$/],
+] as const)("a security group with %j is stored, with a warning if Cilium rejects it", async ([spec, warning]) => {
+  const body = { metadata: { name: "warned" }, spec };
+  const answers = [
+    await cluster.request("POST", groups, { body }),
+    await cluster.request("PUT", `${groups}/warned`, { body }),
+  ];
+  await cluster.request("DELETE", `${groups}/warned`);
+  expect(answers.map(({ status }) => status)).toEqual([201, 200]);
+  for (const { headers } of answers) expect(String(headers.warning ?? "")).toMatch(warning);
+});
+
 test("security groups and tenant secrets are applied by several managers, each with its own fields", async () => {
   const inbound = { spec: { ingress: [{ fromCIDR: ["192.0.2.0/24"] }] } };
   const identity = (kind: string, of: string) => ({ apiVersion: `${of}/v1alpha1`, kind, metadata: { name: "x" } });

@@ -14,6 +14,7 @@ import {
 import { parseAddress, parseNetwork } from "@slipway/objects/go";
 import { maxLabelLength, withName } from "../generated-names.ts";
 import { securityGroupSchema, securityGroupTypes } from "./security-group-schema.ts";
+import { securityGroupWarnings } from "./security-group-warnings.ts";
 import { membershipPrefix, securityGroup } from "./security-groups.ts";
 import { checkTypes } from "./typed-body.ts";
 
@@ -142,13 +143,15 @@ function portProblems(port: string): readonly string[] {
 export function securityGroupLifecycle({ nameSuffix }: Pick<ServerHost, "nameSuffix">): Lifecycle {
   return {
     unconditionalUpdate: true,
-    begin(_caller, sent) {
+    begin(caller, sent) {
       const group = withName(sent, maxLabelLength, nameSuffix);
       check(group);
+      for (const warning of securityGroupWarnings(group)) caller.warn(warning);
       return group;
     },
-    change(_caller, next) {
+    change(caller, next) {
       check(next);
+      for (const warning of securityGroupWarnings(next)) caller.warn(warning);
       return next;
     },
     end: () => undefined,

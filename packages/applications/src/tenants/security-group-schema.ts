@@ -64,7 +64,7 @@ export const securityGroupTypes: Readonly<Record<string, JsonObject>> = {
   }),
   [`${prefix}.PortRule`]: object("Some ports.", { ports: listOf("PortProtocol", "Each of them counts.") }),
   [`${prefix}.PortProtocol`]: object("One port.", {
-    port: { description: "Its number or name, as text. Without one all ports count.", type: "string" },
+    port: { description: "Its number or name, as text. Cilium rejects an entry without one.", type: "string" },
     protocol: { description: "TCP, UDP, SCTP or ANY, which is meant when it is left out.", type: "string" },
   }),
 };
