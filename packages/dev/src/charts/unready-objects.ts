@@ -61,8 +61,8 @@ function judge(live: KubernetesObject | undefined): Readiness {
 }
 
 /** Unlike a set, Flux reads no phase and no condition such as `Degraded`. The two agree on `Reconciling` and `Stalled`. */
-function byReadyAlone(live: KubernetesObject): Readiness | undefined {
-  if (["Reconciling", "Stalled"].some((type) => conditionOf(live, type)?.status === "True")) return undefined;
+function byReadyAlone(live: KubernetesObject): Readiness {
+  if (["Reconciling", "Stalled"].some((type) => conditionOf(live, type)?.status === "True")) return readinessOf(live);
   const condition = conditionOf(live, "Ready");
   if (condition === undefined || condition.status === "True") return ready;
   return { state: "waiting", message: textAt(condition, "message") || "not Ready" };
