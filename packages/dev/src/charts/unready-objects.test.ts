@@ -13,7 +13,7 @@ function judge(
   const client = {
     get: async (ref: ObjectRef) => live.find(({ kind }) => kind === ref.kind),
     list: async (ref: ObjectRef) => ({ items: live.filter(({ kind }) => kind === ref.kind) }),
-  } as unknown as KubeClient;
+  } as unknown as KubeClient; // only these methods are called
   return findUnready(objects, { waitsForJobs, isLegacy }, { client, signal: new AbortController().signal });
 }
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { parentFor } from "./private-folder.ts";
 
 test.for([
-  ["/work/shop", "/tmp", "/tmp"],
+  ["/home/shop", "/tmp", "/tmp"],
   ["c:\\shop", "C:\\Temp", "C:\\Temp"],
   ["D:\\shop", "C:\\Temp", "D:\\shop\\.slipway"],
   ["\\\\files\\team\\shop", "C:\\Temp", "\\\\files\\team\\shop\\.slipway"],

@@ -191,3 +191,10 @@ test("the list of kinds, the status of one and the view agree on who is left out
   expect(all.find(({ kind }) => kind === "Store")?.leftOut).toEqual(one.leftOut);
   expect((await viewOf(platform, "Store")).rows).toContain("bank/a left out");
 });
+
+test("a release that waits for an approval also shows the pause of the kind above it", async () => {
+  await using platform = await start({ stages });
+  await after(platform, platform.publish({ Store: 1 }));
+  await after(platform, platform.run("pause Shop"));
+  expect(await viewOf(platform, "Store")).toMatchObject({ gate: "Approval", isPaused: true });
+});

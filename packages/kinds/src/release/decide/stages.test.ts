@@ -278,6 +278,7 @@ test.for([
   { title: "down", instances: "a/1 down, b/1", warnings: 1 },
   { title: "left unchanged", instances: "a/1 same, b/1", warnings: 1 },
   { title: "able to prove it", instances: "a/1 paused, a/2, b/1", warnings: 0 },
+  { title: "broken, and get it as a fix", instances: "a/1 bad down, b/1", warnings: 0 },
   { title: "absent", instances: "b/1", warnings: 0 },
   { title: "followed by no stage that it changes", instances: "a/1 paused, b/1 same", warnings: 0 },
 ] as const)("the plan warns of a stage that proves nothing: its instances are $title", ({ instances, warnings }) => {

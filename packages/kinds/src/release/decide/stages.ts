@@ -179,7 +179,7 @@ export function lacksProof(kind: Kind, standings: Standings): boolean {
 /** Whether a tree is a proof of a kind, or will be if its turn goes well. */
 export function mayProve(standing: Standing, kind: Kind): boolean {
   return standing.is === "behind"
-    ? standing.health === "ready" && laggingMembersIn(standing, kind).some(isAffected)
+    ? standing.health !== "down" && laggingMembersIn(standing, kind).some(isAffected)
     : proves(standing, kind);
 }
 

@@ -34,13 +34,16 @@ export function describeRelease(
   const judged = judgeTrees(kinds, trees, scheduled);
   const rows = treeRowsOf(judged, hasNamespaces);
   const phase = kindPhaseOf(lead.definition);
+  const isPausedAbove = scheduled.standings.some(
+    (each) => each.is === "behind" && each.gates.some(({ is }) => is === "pause"),
+  );
   return {
     kinds: kinds.map(named),
     lead: named(lead),
     phase,
     gate: phase === "RollingOut" ? definitionStatusOf(lead.definition).rollout?.gate?.reason : undefined,
     ...adviseOnRelease(lead, kinds, linked),
-    isPaused: kinds.some(({ state }) => state.paused !== undefined),
+    isPaused: kinds.some(({ state }) => state.paused !== undefined) || isPausedAbove,
     revisions: kinds.flatMap(revisionsOf),
     stages: describeStages(lead.definition).map((stage) => (hasNamespaces ? inTrees(stage, rows) : stage)),
     trees: rows,
