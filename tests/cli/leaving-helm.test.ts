@@ -106,7 +106,7 @@ test("a rollback past a second adoption keeps what that has adopted", async () =
 test("after a failed upgrade, the deployed revision counts, and what the input leaves out of it is named", async () => {
   const { home, ok } = await open();
   await installRelease(home.namespace, 3, [web(3)], [{ extra: true }, { fail: true }]);
-  const manifest = JSON.stringify(configMap("extra"));
+  const manifest = [web(3), configMap("extra")].map((each) => JSON.stringify(each)).join("\n---\n");
   const release = btoa(gzipSync(JSON.stringify({ version: 1, config: { extra: true }, manifest })).toString("base64"));
   await cluster.client.patch(home.ref("v1", "Secret", "sh.helm.release.v1.shop.v1"), [
     { op: "add", path: "/metadata/labels/status", value: "deployed" },
