@@ -64,8 +64,8 @@ test("a new instance waits for the whole list, in which it may find objects to i
 test("a deleted instance waits for the list of its children, although another resource may not be watched", async () => {
   const kind = await platform().publish();
   await kind.ready({ migration: "true" });
-  await kind.ready({ hasPods: false }, "lostProof");
-  const [shop, witness] = [kind.at(kind.kind, "shop"), kind.at(kind.kind, "lostProof")];
+  await kind.ready({ hasPods: false }, "witness");
+  const [shop, witness] = [kind.at(kind.kind, "shop"), kind.at(kind.kind, "witness")];
   const release = await restartSlowly("Deployment", "Secret");
 
   await platform().admin.delete(shop);
