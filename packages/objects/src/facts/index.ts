@@ -17,6 +17,7 @@ export {
 } from "./actions.ts";
 export { configUsesOf, isPullSecretOf } from "./config-uses.ts";
 export { type ContainerExit, describeExit, exitsOf, failedProbeOf, untilSteadyMs } from "./container-exits.ts";
+export { type Failure, FailureError, formatFailure, type NextStep } from "./failure.ts";
 export { type FieldSteps, isWithinField, locateField, readField, replaceField } from "./field-steps.ts";
 export { foldTexts } from "./fold-texts.ts";
 export {
