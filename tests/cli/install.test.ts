@@ -11,7 +11,7 @@ import { readManifests, readYaml } from "@slipway/objects/yaml";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { slipwayVersion } from "../../packages/cli/src/version.ts";
 import { preparePart } from "../../packages/install/src/index.ts";
-import { latestFormat } from "../../packages/kinds/src/definition/format.ts";
+import { bundleTitle, latestFormat } from "../../packages/kinds/src/definition/format.ts";
 import { instanceCrd } from "../../packages/kinds/src/definition/instance-crd.ts";
 import { kindDefinitionCrd } from "../../packages/kinds/src/definition/kind-definition-crd.ts";
 import { setUpController } from "../../packages/kinds/src/operations/set-up-controller.ts";
@@ -381,7 +381,7 @@ test("doctor notices the role and the CRD of release a745aaa0, and one command u
   await makeAvailable(controller);
   await setLease(earlierHolder);
   expect((await slipway("doctor")).text).toMatch(
-    /^warning: Lease.* is Slipway 0\.1\.0, .*\n.*\nwarning: CustomResourceDefinition\S+: .* lacks the fields of format 6\n.*--kinds --image IMAGE\nwarning: ClusterRole\S+: .* lacks the rights to list persistentvolumeclaims,/,
+    /^warning: Lease.* is Slipway 0\.1\.0, .*\n.*\nwarning: CustomResourceDefinition\S+: .* lacks the fields of format 7\n.*--kinds --image IMAGE\nwarning: ClusterRole\S+: .* lacks the rights to list persistentvolumeclaims,/,
   );
   const upgrade = await slipway("install --kinds --image example.com/slipway:2 --yes --no-wait");
   expect(upgrade).toEqual({
@@ -622,7 +622,7 @@ test.for(["nodeSelector: [", "replicas: many", "- a"])("a chart with the values 
 
 test("neither install nor a local controller downgrades the CRD of a newer release", async () => {
   const { client } = cluster;
-  const newer = JSON.stringify(kindDefinitionCrd).replace(`Up to ${latestFormat}`, `Up to ${latestFormat + 1}`);
+  const newer = JSON.stringify(kindDefinitionCrd).replace(bundleTitle, `Up to ${latestFormat + 1}`);
   const { spec } = await client.create(JSON.parse(newer) as KubernetesObject);
   for (const flags of ["--no-wait --adopt", `--chart ${folder.path}/newer --hand-over`]) {
     expect(await slipway(`${install} --kinds ${flags}`)).toEqual({

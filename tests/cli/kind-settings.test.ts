@@ -82,6 +82,7 @@ const table: Record<Setting, readonly [Claim, ...Claim[]]> = {
   rules: [{ to: [], said: /Warning: .*services/ }],
   "rollout.stages": [{ to: stages.slice(0, 1), said: atOnce("approval of the last stage is lifted") }],
   "rollout.hold": [{ to: [], said: atOnce("hold on the namespace frozen is lifted") }],
+  "rollout.returnOnFailure": [{ to: true, said: atOnce("returnOnFailure is now true") }],
   "rollout.maxWave": [{ to: 99, said: atOnce("maxWave is now 99") }],
   "rollout.pruneLimit": [{ to: 1, said: atOnce("pruneLimit is now 1") }],
   "rollout.minReadySeconds": [{ to: 1, said: atOnce("minReadySeconds is now 1") }],

@@ -193,7 +193,7 @@ export interface KindSettings<Read extends ReadEntry = string | FixedRead, Creat
   readonly readiness?: readonly ReadinessExpressions[];
   readonly rollout?: Pick<
     RolloutSettings,
-    "maxWave" | "hold" | "pruneLimit" | "minReadySeconds" | "progressDeadlineSeconds" | "stages"
+    "maxWave" | "hold" | "pruneLimit" | "minReadySeconds" | "progressDeadlineSeconds" | "returnOnFailure" | "stages"
   >;
   readonly catalog?: { readonly description?: string; readonly category?: string; readonly icon?: string };
   /** The construct ids of the child Secrets that an instance's users may see. */

@@ -69,6 +69,7 @@ const settingsSchema = object(
       pruneLimit: { type: "number", minimum: 0, maximum: 1 },
       minReadySeconds: { type: "integer", minimum: 0 },
       progressDeadlineSeconds: { type: "integer", minimum: 1 },
+      returnOnFailure: { type: "boolean" },
       stages: {
         type: "array",
         items: object({

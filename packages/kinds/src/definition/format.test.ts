@@ -66,3 +66,12 @@ test("a CRD that names only format 5 cannot hold format 6", () => {
   expect(findOutdatedCrd(6, crd)).toContain("supports only format 5");
   expect(findOutdatedCrd(6, kindDefinitionCrd)).toBeUndefined();
 });
+
+test("a CRD that would drop returnOnFailure cannot hold format 7", () => {
+  const crd = JSON.parse(
+    JSON.stringify(kindDefinitionCrd, (name, value) => (name === "returnOnFailure" ? undefined : value)),
+  );
+  expect(formatFor({ rollout: { returnOnFailure: true } }, ["verify"])).toBe(7);
+  expect(findOutdatedCrd(7, crd)).toContain("supports only format 6");
+  expect(findOutdatedCrd(7, kindDefinitionCrd)).toBeUndefined();
+});

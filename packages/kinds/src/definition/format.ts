@@ -2,7 +2,7 @@
 import { type JsonObject, memberAt, objectsAt, textAt } from "@slipway/objects";
 
 /** The newest format. A controller runs this one and all before it. */
-export const latestFormat = 6;
+export const latestFormat = 7;
 
 /** The first format whose bundles may render hooks. */
 export const hooksFormat = 3;
@@ -49,6 +49,7 @@ export const format4Features: readonly Feature[] = [
 const format5Features: readonly Feature[] = [{ call: "secret with options" }];
 
 const format6Features: readonly Feature[] = [{ call: "verify" }];
+const format7Features: readonly Feature[] = [{ field: "rollout.returnOnFailure" }];
 
 /** The titles by which the CRD shows formats 5 and 6, which have no fields of their own. An upgrade only adds to a stored CRD. */
 export const formatTitle = "Up to 5";
@@ -58,6 +59,7 @@ export const bundleTitle = "Up to 6";
 export function formatFor(settings: JsonObject, calls: readonly string[]): number {
   const isUsed = (feature: Feature): boolean =>
     "call" in feature ? calls.includes(feature.call) : memberAt(settings, ...feature.field.split(".")) !== undefined;
+  if (format7Features.some(isUsed)) return 7;
   if (format6Features.some(isUsed)) return 6;
   if (format5Features.some(isUsed)) return 5;
   if (format4Features.some(isUsed)) return 4;
@@ -79,7 +81,9 @@ export function installedFormat(crd: JsonObject): number {
     "field" in each && memberAt(fields, ...each.field.replaceAll(".", ".properties.").split(".")) === undefined;
   const [, titled = 4] =
     /^Up to (\d+)$/.exec(textAt(fields, "bundle", "title") || textAt(fields, "format", "title")) ?? [];
-  return format3Features.some(isMissing) ? 2 : format4Features.some(isMissing) ? 3 : Number(titled);
+  if (format3Features.some(isMissing)) return 2;
+  if (format4Features.some(isMissing)) return 3;
+  return Number(titled) === 6 && !format7Features.some(isMissing) ? 7 : Number(titled);
 }
 
 /** Says why the cluster's CRD of definitions cannot hold a definition. */

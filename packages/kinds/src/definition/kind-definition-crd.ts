@@ -58,6 +58,9 @@ const spec: JsonObject = {
         pruneLimit: { type: "number", minimum: 0, maximum: 1 },
         minReadySeconds: described("How long a wave must stay ready.", { type: "integer", minimum: 0 }),
         progressDeadlineSeconds: described("When a waiting instance stalls.", { type: "integer", minimum: 1 }),
+        returnOnFailure: described("Whether an instance that a release breaks goes back by itself.", {
+          type: "boolean",
+        }),
         stages: described("The order in which namespaces get a revision.", {
           type: "array",
           items: {

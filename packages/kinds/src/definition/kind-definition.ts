@@ -101,6 +101,12 @@ export interface RolloutSettings extends JsonObject {
   readonly minReadySeconds?: number | undefined;
   /** How long an instance may wait for its children before it stalls. @default 600 */
   readonly progressDeadlineSeconds?: number | undefined;
+  /**
+   * Whether an instance that a release breaks returns to the stable revisions by itself, with the instances that it nests. It stays
+   * if a migration has run as a Job or a hook. Code that migrates as it starts cannot be seen.
+   * @default false, unless a kind that nests this one has it
+   */
+  readonly returnOnFailure?: boolean | undefined;
   /** The order of the namespaces. Each belongs to the first stage that matches, and the rest come last. @default one stage */
   readonly stages?: readonly RolloutStage[] | undefined;
 }
