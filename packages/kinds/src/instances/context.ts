@@ -47,6 +47,8 @@ export interface RequestedVerifications {
   readonly request: VerificationRequest | undefined;
   /** The latest revision, which has the verifications that the instance's own lacks. */
   readonly latest: Revision | undefined;
+  /** Finds the verifications whose failure counts against a release, even in a run that it has not asked for. */
+  readonly findWatched?: () => VerificationRequest | undefined;
 }
 
 export interface UpcomingUniqueValues {

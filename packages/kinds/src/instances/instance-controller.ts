@@ -31,6 +31,8 @@ import { delayAfterFailure, delayWhileWaiting, waitedMsOf } from "./timing.ts";
 import { findStatusTransition, type StatusTransition } from "./transition.ts";
 import { nextMarkingRevision } from "./unique/upcoming-values.ts";
 
+type FindWatchedVerifications = (key: string) => VerificationRequest | undefined;
+
 export interface InstanceControllerOptions extends RunningKindOptions {
   readonly workers: number;
   /** Called with the key of an instance that has changed, and without one when the state of a watch has. */
@@ -84,6 +86,7 @@ export class InstanceController implements AsyncDisposable {
   readonly #awaitingTrees = new Set<string>();
   #due: ReadonlyMap<string, string> | undefined;
   #requests: ReadonlyMap<string, VerificationRequest> | undefined;
+  #findWatched: FindWatchedVerifications | undefined;
   /** A fingerprint of the settings whose change concerns every instance. */
   #settings = "";
   /** The number of passes that are working on children. */
@@ -215,7 +218,11 @@ export class InstanceController implements AsyncDisposable {
   }
 
   /** Has the instances run these verifications, and end those that releases have asked for earlier. */
-  requestVerifications(requests: ReadonlyMap<string, VerificationRequest>): void {
+  requestVerifications(
+    requests: ReadonlyMap<string, VerificationRequest>,
+    findWatched: FindWatchedVerifications,
+  ): void {
+    this.#findWatched = findWatched;
     const before = this.#requests;
     this.#requests = requests;
     for (const key of new Set([...(before?.keys() ?? []), ...requests.keys()]))
@@ -335,7 +342,11 @@ export class InstanceController implements AsyncDisposable {
       latest,
       treeOf: () => trees?.noteOf(key),
       due: this.#due && (this.#due.get(key) ?? ""),
-      verifying: this.#requests && { request: this.#requests.get(key), latest: revisions.get(latest) },
+      verifying: this.#requests && {
+        request: this.#requests.get(key),
+        latest: revisions.get(latest),
+        findWatched: () => this.#findWatched?.(key),
+      },
       kind,
       memory,
       deletion: this.#deletions.of(key, instance),

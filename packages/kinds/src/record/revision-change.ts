@@ -8,6 +8,7 @@ import {
   objectAt,
   objectsAt,
   sortMembers,
+  textAt,
   withValueAt,
 } from "@slipway/objects";
 import { hashOf } from "../definition/hash.ts";
@@ -70,6 +71,17 @@ export function revisionChangeOf(instance: KubernetesObject): RevisionChange | u
 export function specHashOf(instance: KubernetesObject, replicasPath: string): string {
   const rest = withValueAt(objectAt(instance, "spec"), replicasPath.split(".").slice(2), 0);
   return hashOf(formatJson(sortMembers(rest)));
+}
+
+/** A hash of the spec that scaling leaves as it is. An instance without `scale` has none, and neither has one that is scaled to zero. */
+export function unscaledSpecHashOf(instance: KubernetesObject): string | undefined {
+  const path = textAt(instance, "status", "revisionChange", "replicasPath");
+  return path === "" || memberAt(instance, ...path.split(".").slice(1)) === 0 ? undefined : specHashOf(instance, path);
+}
+
+/** Whether the spec is the one of the last pass, apart from a number of replicas above zero. */
+export function differsOnlyInReplicas(instance: KubernetesObject): boolean {
+  return unscaledSpecHashOf(instance) === textAt(instance, "status", "revisionChange", "specHash");
 }
 
 /**

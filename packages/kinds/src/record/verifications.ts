@@ -9,7 +9,7 @@ import { hashOf } from "../definition/hash.ts";
 export type VerifiedTreeState = {
   /** The revisions that the tree runs, sorted and separated by commas. */
   readonly revisions: string;
-  /** The uid and the generation of the tree's root. */
+  /** Identifies the spec of the tree's root. An edit changes it, and scaling does not. */
   readonly spec: string;
   /** Before a move: the revisions that the tree is about to take. */
   readonly target?: readonly string[] | undefined;
@@ -24,7 +24,26 @@ export interface VerificationRequest {
   readonly names: readonly string[];
   /** The time before which a result is too old, in milliseconds since 1970. */
   readonly sinceMs: number;
+  /** The uid and the generation of the tree's root, which scaling changes too. */
+  readonly root?: string | undefined;
 }
+
+/** A run that has not ended, with the request that it answers. */
+export type OpenVerificationRun = Omit<VerificationRequest, "names"> & {
+  /** What keeps the run's pod from starting. */
+  readonly obstacle?: string | undefined;
+};
+
+/** A run that has had no result. */
+export type Postponement = {
+  readonly why: string;
+  /** When the run is repeated, in milliseconds since 1970. */
+  readonly untilMs: number;
+  /** Whether the cause may have passed already. */
+  readonly isBrief?: boolean | undefined;
+  /** Whether the pod was refused or could not start, for another reason than a lack of room. */
+  readonly cannotStart?: boolean | undefined;
+};
 
 export type VerificationResult = VerifiedTreeState & {
   /** Why the verification has failed. It is absent if it has passed. */
@@ -39,8 +58,8 @@ export type Verification = {
   readonly form?: string | undefined;
   readonly before?: VerificationResult | undefined;
   readonly after?: VerificationResult | undefined;
-  /** Why the last run has had no result, when it is repeated, and whether the cause has passed already. */
-  readonly postponed?: { readonly why: string; readonly untilMs: number; readonly isBrief?: boolean } | undefined;
+  readonly postponed?: Postponement | undefined;
+  readonly running?: OpenVerificationRun | undefined;
 };
 
 export function verificationsOf(instance: KubernetesObject): readonly Verification[] {

@@ -22,9 +22,13 @@ export interface Code {
   readonly protocol?: number;
   /** Whether a Shop nests one more Store than its spec asks for. */
   readonly addsStore?: boolean;
+  /** Whether the kind has the subresource `scale`. A Shop passes its replicas on to its Stores. */
+  readonly scales?: boolean;
 }
 
 export const brokenImage = "broken";
+/** The cluster refuses the pod of a verification with this image. */
+export const refusedImage = "refused";
 const progressDeadlineSeconds = 30;
 
 const open = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
@@ -52,9 +56,12 @@ export const rolesOf = (kind: KindName) => built.get(kind)?.slice(0, -1) ?? [];
 
 export function definitionOf(kind: KindName, code: Code, rollout: object): Live {
   const { spec, ...rest } = (built.get(kind) as Live[]).at(-1) as Live;
+  const scale = code.scales && {
+    scale: { specReplicasPath: ".spec.replicas", statusReplicasPath: ".status.replicas" },
+  };
   return {
     ...rest,
-    spec: { ...spec, format: 4, config: { kind, ...code }, rollout: { progressDeadlineSeconds, ...rollout } },
+    spec: { ...spec, ...scale, format: 4, config: { kind, ...code }, rollout: { progressDeadlineSeconds, ...rollout } },
   } as Live;
 }
 
@@ -73,13 +80,14 @@ export const renderer: Renderer = {
     if (flaw === "throws") return { outcome: "failed", message: "no" };
     const child = (value: JsonObject, ...dependsOn: object[]) =>
       ({ value: createValue(value), instance: name, component: `${value.kind}`, transformer: "", dependsOn }) as never;
+    const scaled = spec.replicas === undefined ? {} : { replicas: spec.replicas };
     const nested = (kind: string, metadata: JsonObject, ...after: object[]) =>
       child(
         {
           apiVersion: "acme.example/v1",
           kind,
           metadata,
-          spec: kind === "Store" && spec.hasAction ? { hasAction: true } : {},
+          spec: kind === "Store" ? { ...scaled, ...(spec.hasAction ? { hasAction: true } : {}) } : {},
         },
         ...after,
       );
@@ -123,7 +131,7 @@ export const renderer: Renderer = {
       apiVersion: "apps/v1",
       kind: "Deployment",
       metadata,
-      spec: { selector: { matchLabels: labels }, template, ...(spec.isIdle === true && { replicas: 0 }) },
+      spec: { selector: { matchLabels: labels }, template, ...scaled, ...(spec.isIdle === true && { replicas: 0 }) },
     });
     const job = { restartPolicy: "Never", containers: [{ name: "main", image: "restore" }] };
     const action = child({

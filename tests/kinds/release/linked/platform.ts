@@ -12,7 +12,7 @@ import { keyOf } from "../../simulation/objects.ts";
 import { Random } from "../../simulation/random.ts";
 import { sleep, startTime, Time } from "../../simulation/time.ts";
 import { kinds, type Live, messageOf } from "../../support/live.ts";
-import { brokenImage, type Code, definitionOf, type KindName, renderer, rolesOf } from "./kinds.ts";
+import { brokenImage, type Code, definitionOf, type KindName, refusedImage, renderer, rolesOf } from "./kinds.ts";
 
 export const namespaces = ["lab", "free", "bank"];
 const startMs = 2_000;
@@ -96,7 +96,9 @@ export class Platform implements AsyncDisposable {
     if (kind === "Job" && before === undefined && metadata.name?.endsWith("-verify")) {
       this.verified.push(`${treeOf(after)} ${this.releases(treeOf(after))}`);
       this.log(`VERIFY ${this.verified.at(-1)}`);
-      setTimeout(() => this.#verify(after), startMs);
+      const isRefused = this.refuses(treeOf(after)) || spec.template.spec.containers[0].image === refusedImage;
+      if (isRefused) setTimeout(() => this.#refusePod(after));
+      else setTimeout(() => this.#verify(after), this.verificationMs);
     }
     if (
       kind === "KindDefinition" &&
@@ -149,6 +151,16 @@ export class Platform implements AsyncDisposable {
 
   /** The trees that answer wrongly for a reason outside the cluster. */
   readonly erring = new Set<string>();
+
+  /** Whether the cluster refuses the pods of a tree's verifications. */
+  refuses = (_tree: string): boolean => false;
+  verificationMs = startMs;
+
+  #refusePod({ kind, metadata: { name, namespace, uid } }: Live): void {
+    const event = { type: "Warning", reason: "FailedCreate", message: "Error creating: pods are forbidden" };
+    const about = { metadata: { name: uid, namespace }, involvedObject: { kind, name, namespace, uid } };
+    this.cluster.client.create({ apiVersion: "v1", kind: "Event", ...about, ...event } as Live).catch(() => {});
+  }
 
   #verify(job: Live): void {
     if (this.find("Job", keyOf(job.metadata))?.metadata.uid !== job.metadata.uid) return;
@@ -211,10 +223,10 @@ export class Platform implements AsyncDisposable {
   }
 
   /** Requests the action of an instance. It runs until {@link finishAction}. */
-  async beginAction(kind: KindName, key: string): Promise<void> {
+  async beginAction(kind: KindName, key: string, action = "restore"): Promise<void> {
     const instance = this.find(kind, key) as Live;
     this.log(`ACTION ${kind} ${key}`);
-    const operations = actionOperations(instance, "restore", `${Date.now()}`);
+    const operations = actionOperations(instance, action, `${Date.now()}`);
     await this.time.during(this.cluster.client.patch(refOf(instance), operations, { fieldManager: "slipway-run" }));
   }
 

@@ -4,7 +4,7 @@ import { conditionOf } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { expect, onTestFailed, test } from "vitest";
 import type { Live } from "../../support/live.ts";
-import { brokenImage } from "./kinds.ts";
+import { brokenImage, refusedImage } from "./kinds.ts";
 import { Platform } from "./platform.ts";
 
 const trees = ["bank/a", "bank/b", "lab/c"];
@@ -204,4 +204,69 @@ test("an instance that runs no pod proves no pod template", async () => {
   await platform.rest();
   await after(platform, platform.publish({ Shop: { release: 1, flaw: "crashes" } }));
   expect(platform.down).toEqual(["bank/x"]);
+});
+
+test("a tree whose verification is refused waits, the cause is shown at once, and the others go on", async () => {
+  await using platform = await start();
+  platform.refuses = (tree) => tree === "bank/a";
+  await platform.publish({ Store: 1 });
+  await untilRuns(platform, 2);
+  await platform.time.pass(500);
+  expect(platform.says("Store")).toMatch(/bank\/a has no result of verify.request: .*pods are forbidden/);
+  await platform.time.pass(60_000);
+  expect(platform.releases(...trees)).toBe("000 100 100");
+  platform.refuses = () => false;
+  expect(await after(platform, Promise.resolve())).toBe("100 100 100");
+});
+
+test.for([
+  { change: "changes the pods too", from: verified, release: 1, moved: 1 },
+  { change: "changes nothing else", from: verified, release: 0, moved: 1 },
+  { change: "adds it", from: { release: 0 }, release: 0, moved: 0 },
+])("a release whose verification cannot start reaches $moved trees if it $change", async ({ from, release, moved }) => {
+  await using platform = await start({}, trees, from);
+  await platform.publish({ Shop: { release, verifier: refusedImage } }, 120_000);
+  expect(platform.says("Shop")).toMatch(new RegExp(`pods are forbidden.*\\(${moved} of 3`));
+  expect(await after(platform, platform.publish({ Shop: { ...verified, release: 2 } }))).toBe("002 002 002");
+});
+
+test("another tree's pass does not clear a release that keeps a verification from starting", async () => {
+  await using platform = await start({ stages: [{ namespaceSelector: "tier=bank" }, {}] });
+  platform.refuses = (tree) => tree !== "bank/a" && platform.releases(tree) === "100";
+  await platform.publish({ Store: 1 }, 120_000);
+  expect(platform.releases(...trees)).toBe("100 100 000");
+});
+
+test("a release that mends a verification does not wait for the form that cannot start", async () => {
+  await using platform = await start({}, trees, { ...verified, ...{ verifier: refusedImage } });
+  expect(await after(platform, platform.publish({ Shop: { ...verified, release: 1 } }))).toBe("001 001 001");
+});
+
+test.for(["Shop", "Store"] as const)("scaling a Shop restarts no verification of a %s", async (kind) => {
+  await using platform = await start({}, [], { release: 0 });
+  await after(platform, platform.publish({ Shop: { release: 0, scales: true } }));
+  await after(platform, platform.publish({ [kind]: { ...verified, scales: kind === "Shop" } }));
+  await platform.withShops("bank/a", "bank/b");
+  platform.verificationMs = 20_000;
+  await platform.publish({ Front: 1 });
+  for (let replicas = 2; replicas < 14; replicas++) {
+    await platform.time.pass(11_000);
+    const ref = { ...refOf(platform.find("Shop", "bank/a") as Live), subresource: "scale" };
+    const operations = [{ op: "add", path: "/spec", value: { replicas } }] as const;
+    await platform.time.during(platform.cluster.client.patch(ref, operations, { fieldManager: "autoscaler" }));
+  }
+  expect(platform.verified).toEqual(["bank/a 000", "bank/a 010", "bank/b 000", "bank/b 010"]);
+  expect(platform.says("Front")).toMatch(/^Ready: 2 of 2/);
+});
+
+test.for([
+  { tree: "has moved", key: "lab/c", waitSeconds: 600, says: /^RolloutStopped: .*fails now/ },
+  { tree: "has yet to move", key: "bank/a", waitSeconds: 600, says: /is watched until/ },
+  { tree: "has a completed release", key: "lab/c", waitSeconds: 1, says: /^Ready: 3 of 3/ },
+])("what a failure by hand means in a tree that $tree", async ({ key, waitSeconds, says }) => {
+  await using platform = await start({ stages: [{ ...stages[0], waitSeconds }, {}] });
+  await after(platform, platform.publish({ Store: 1 }));
+  platform.erring.add(key);
+  await after(platform, platform.beginAction("Shop", key, "verify.request"));
+  expect(platform.says("Store")).toMatch(says);
 });

@@ -4,7 +4,12 @@ import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import type { FindNestedKind } from "../../preview/instances/preview.ts";
 import { upcomingRevisionOf } from "../../preview/upcoming-revision.ts";
-import { type ScheduledRelease, schedule, verificationRequestsFor } from "../../release/decide/schedule.ts";
+import {
+  findWatchedVerifications,
+  type ScheduledRelease,
+  schedule,
+  verificationRequestsFor,
+} from "../../release/decide/schedule.ts";
 import { treeViewOf } from "../../release/decide/tree-view.ts";
 import type { Member } from "../../release/decide/trees.ts";
 import { type KindStatusWrite, statusWritesOf } from "../../release/statuses.ts";
@@ -72,7 +77,10 @@ export class ReleaseRunner {
         this.#awaited.set(kind.name, awaited);
         const { controller } = participantOf(kind, context).rollouts;
         controller.showTrees(treeViewOf(kind, scheduled));
-        if (waiting === undefined) controller.requestVerifications(verificationRequestsFor(kind, all));
+        if (waiting === undefined)
+          controller.requestVerifications(verificationRequestsFor(kind, all), (key) =>
+            findWatchedVerifications(kind, key, all),
+          );
       }
     }
     if (waiting !== undefined) return waiting;

@@ -20,7 +20,7 @@ import {
   withoutActionRun,
 } from "../../record/action-record.ts";
 import { hookRunOf, renamedAttempt, verifyingAttempt } from "../../record/hook-run.ts";
-import { isRetriedSilently, transientFaultOf, unlessRefused } from "../cluster/faults.ts";
+import { isRetriedSilently, isWriteRefusal, transientFaultOf, unlessRefused } from "../cluster/faults.ts";
 import { confirmInstanceCurrent } from "../cluster/instance-writer.ts";
 import type { PassContext } from "../context.ts";
 import { hookHasResult, type RunnableHook } from "../hooks/hook-ids.ts";
@@ -33,7 +33,7 @@ import { advanceNestedAction } from "./nested-action.ts";
 import { type ActionStepWait, limitVerification } from "./verification-limits.ts";
 
 /** A run that has ended in this pass. */
-interface Ended extends Pick<ActionStepWait, "repeatInMs"> {
+export interface EndedRun extends Pick<ActionStepWait, "repeatInMs" | "obstacle"> {
   readonly run: RecordedActionRun;
   readonly failure: string | undefined;
 }
@@ -44,10 +44,11 @@ interface Ended extends Pick<ActionStepWait, "repeatInMs"> {
  */
 export class ActionRunner {
   readonly objects: HookObjects;
-  readonly ended: Ended[] = [];
+  readonly ended: EndedRun[] = [];
   readonly #context: PassContext;
   /** Whether this pass has recorded the run's present step, so that no earlier one can have created its object. */
   #isStepNew = false;
+  #wait: ActionStepWait | undefined;
 
   constructor(context: PassContext) {
     this.#context = context;
@@ -69,6 +70,11 @@ export class ActionRunner {
     return this.record.runs.find(({ state }) => state === "Running");
   }
 
+  /** What keeps the running action from starting, if this pass has found anything. */
+  get obstacle(): string | undefined {
+    return this.#wait?.obstacle && this.#storable(this.#wait.message);
+  }
+
   async begin(run: RecordedActionRun, steps: readonly ActionStep[]): Promise<ChildWait | undefined> {
     const keys = steps.map(({ target }) => target.key);
     await this.#save({ ...run, state: "Running", startTime: this.#now(), steps: keys });
@@ -77,12 +83,13 @@ export class ActionRunner {
 
   /**
    * Records the end of a run, and leaves an Event.
-   * @param repeatInMs present if the run has no result. A run that a release has asked for then leaves no trace.
+   * @param wait has `repeatInMs` if the run has no result. A run that a release has asked for then leaves no trace.
    */
-  async end(run: RecordedActionRun, failure?: string, repeatInMs?: number): Promise<undefined> {
-    const { secrets, kind } = this.#context;
-    const message = failure && shorten(secrets.mask(failure), 500).toWellFormed();
-    this.ended.push({ run, failure: message, repeatInMs });
+  async end(run: RecordedActionRun, failure?: string, wait?: ActionStepWait): Promise<undefined> {
+    const { repeatInMs, obstacle } = wait ?? {};
+    const { kind } = this.#context;
+    const message = failure && this.#storable(failure);
+    this.ended.push({ run, failure: message, repeatInMs, obstacle });
     if (repeatInMs !== undefined && isRequestedByRelease(run)) return this.endVerification();
     const state = message === undefined ? "Succeeded" : "Failed";
     await this.#save({ ...run, state, message, completionTime: this.#now() });
@@ -122,8 +129,9 @@ export class ActionRunner {
           this.#context.kind.deadlineMs,
           this.#context.host.now(),
         );
+      this.#wait = wait;
       if (wait?.hasFailed === false) return wait;
-      if (wait !== undefined || steps.length === 0) await this.end(run, wait?.message, wait?.repeatInMs);
+      if (wait !== undefined || steps.length === 0) await this.end(run, wait?.message, wait);
       else await this.#save({ ...run, steps, isStarted: undefined, isRenamed: undefined });
     }
     return undefined;
@@ -154,7 +162,14 @@ export class ActionRunner {
       const fault = transientFaultOf(error);
       const mayPass =
         run.isStarted || fault === "outage" || (fault !== undefined && this.#sinceMs(run.startTime) < briefFaultMs);
-      return { message: describeRequestError(step.target, error), hasFailed: !mayPass, recheckMs: diagnoseAfterMs };
+      // Policies for pods often refuse the Job already.
+      const obstacle = !mayPass && isWriteRefusal(error) ? "fault" : undefined;
+      return {
+        message: describeRequestError(step.target, error),
+        hasFailed: !mayPass,
+        obstacle,
+        recheckMs: diagnoseAfterMs,
+      };
     }
   }
 
@@ -217,6 +232,10 @@ export class ActionRunner {
   #store(record: ActionRecord): Promise<void> {
     const { writer } = this.#context;
     return writer.annotate({ [actionRecordAnnotation]: formatActionRecord(record, writer.instance) });
+  }
+
+  #storable(message: string): string {
+    return shorten(this.#context.secrets.mask(message), 500).toWellFormed();
   }
 
   #sinceMs(time: string | undefined): number {

@@ -3,13 +3,17 @@
 import { conditionOf, formatReference, objectAt, textAt } from "@slipway/objects";
 import { hasEnded, isVerification } from "@slipway/objects/facts";
 import { hashOf } from "../../definition/hash.ts";
-import { isRequestedByRelease, releaseRequestPrefix } from "../../record/action-record.ts";
+import { instanceLabel } from "../../definition/names.ts";
+import { isRequestedByRelease, type RecordedActionRun, releaseRequestPrefix } from "../../record/action-record.ts";
 import type { Findings } from "../../record/findings.ts";
+import { differsOnlyInReplicas } from "../../record/revision-change.ts";
 import {
   idOfTreeState,
+  type OpenVerificationRun,
   unansweredVerifications,
   type Verification,
   type VerificationRequest,
+  verificationResultFor,
   verificationsOf,
   withVerificationResult,
 } from "../../record/verifications.ts";
@@ -19,7 +23,7 @@ import { childrenNeededByHook } from "../hooks/hook-needs.ts";
 import { listsAllChildren } from "../render/extent.ts";
 import { preparePassIfValid } from "../targets.ts";
 import { type ChildWait, diagnoseAfterMs } from "../timing.ts";
-import type { ActionRunner } from "./action-runner.ts";
+import type { ActionRunner, EndedRun } from "./action-runner.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
 
 /** How many verifications keep their results although the instance's revision does not have them. */
@@ -29,41 +33,69 @@ export class VerificationRunner {
   readonly #runner: ActionRunner;
   readonly #context: PassContext;
   readonly #request: VerificationRequest | undefined;
+  readonly #isAsReported: boolean;
 
   constructor(runner: ActionRunner, context: PassContext) {
     this.#runner = runner;
     this.#context = context;
-    this.#request = isAsReported(context) ? context.verifying?.request : undefined;
+    this.#isAsReported = isAsReported(context, runner.running);
+    this.#request = this.#isAsReported ? context.verifying?.request : undefined;
   }
 
   /** The verifications as the status is to have them, with the runs that have ended in this pass. */
   get all(): readonly Verification[] {
-    const { host, verifying } = this.#context;
-    const [request, nowMs] = [this.#request, host.now().getTime()];
+    const { verifying } = this.#context;
     const all = new Map(renderedVerifications(this.#context).map((each) => [each.name, each]));
-    for (const { run, failure, repeatInMs } of this.#runner.ended.filter(({ run }) => isVerification(run.action))) {
-      const { action: name } = run;
-      const stored = all.get(name) ?? { name };
-      if (request === undefined || !isRequestedByRelease(run)) {
-        // A pass by hand proves nothing, but it lets the release try again.
-        if (failure === undefined && stored.after?.failure !== undefined)
-          all.set(name, { ...stored, after: undefined });
-      } else if (repeatInMs !== undefined)
-        all.set(name, {
-          ...stored,
-          postponed: { why: failure ?? "", untilMs: nowMs + repeatInMs, isBrief: repeatInMs <= diagnoseAfterMs },
-        });
-      else all.set(name, withVerificationResult(stored, request.when, { ...request.subject, failure, endMs: nowMs }));
-    }
+    const storedAs = (name: string): Verification => all.get(name) ?? { name };
+    for (const ended of this.#runner.ended.filter(({ run }) => isVerification(run.action)))
+      all.set(ended.run.action, this.#afterRun(storedAs(ended.run.action), ended));
+    const run = this.#runner.running;
+    const open = run && isRequestedByRelease(run) ? run.action : undefined;
+    if (open !== undefined) all.set(open, storedAs(open));
     const isWithdrawn = (name: string): boolean => verifying !== undefined && !verifying.request?.names.includes(name);
-    return [...all.values()].map((each) => (isWithdrawn(each.name) ? { ...each, postponed: undefined } : each));
+    return [...all.values()].map((each) => ({
+      ...each,
+      postponed: isWithdrawn(each.name) ? undefined : each.postponed,
+      running: each.name === open ? this.#openRunOf(each) : undefined,
+    }));
+  }
+
+  #openRunOf({ running }: Verification): OpenVerificationRun | undefined {
+    if (this.#request === undefined) return running;
+    const { names: _, ...request } = this.#request;
+    return { ...(running && idOf(running) === idOf(request) ? running : request), obstacle: this.#runner.obstacle };
+  }
+
+  #afterRun(stored: Verification, ended: EndedRun): Verification {
+    const { run, failure, repeatInMs, obstacle } = ended;
+    const [request, nowMs] = [this.#request, this.#context.host.now().getTime()];
+    if (request === undefined || !isRequestedByRelease(run)) return this.#afterRunByHand(stored, ended);
+    if (repeatInMs === undefined)
+      return withVerificationResult(stored, request.when, { ...request.subject, failure, endMs: nowMs });
+    const cannotStart = obstacle === "fault" || undefined;
+    // A registry or a webhook may fail for a moment, so a second run follows before the release comes to rest.
+    const delayMs = cannotStart && stored.postponed === undefined ? diagnoseAfterMs : repeatInMs;
+    const isBrief = delayMs <= diagnoseAfterMs;
+    return { ...stored, postponed: { why: failure ?? "", untilMs: nowMs + delayMs, isBrief, cannotStart } };
+  }
+
+  /** A failure by hand counts while a release answers for the tree. A pass proves nothing, but it lets the release try again. */
+  #afterRunByHand(stored: Verification, { run, failure, repeatInMs }: EndedRun): Verification {
+    const { verifying, host } = this.#context;
+    if (failure === undefined) return stored.after?.failure === undefined ? stored : { ...stored, after: undefined };
+    const watched = repeatInMs === undefined ? verifying?.findWatched?.() : undefined;
+    const counts = watched?.names.includes(stored.name) && Date.parse(run.startTime ?? "") >= watched.sinceMs;
+    // An earlier failure stands, because an edit since then must not clear the release.
+    if (!watched || !counts || verificationResultFor({ ...watched, sinceMs: 0 }, stored)?.failure !== undefined)
+      return stored;
+    return withVerificationResult(stored, "after", { ...watched.subject, failure, endMs: host.now().getTime() });
   }
 
   /** Takes the running action as far as it goes, unless it is a verification that a change has overtaken. */
   async advance(): Promise<ChildWait | undefined> {
     const [run, request] = [this.#runner.running, this.#request];
     if (run === undefined || !isVerification(run.action)) return this.#runner.advance();
-    if (!isAsReported(this.#context)) return this.#runner.endVerification();
+    if (!this.#isAsReported) return this.#runner.endVerification();
     if (!isRequestedByRelease(run)) return this.#runner.advance();
     if (this.#context.verifying === undefined)
       return { message: "the controller has yet to read its release", hasFailed: false, recheckMs: 1_000 };
@@ -91,12 +123,16 @@ export class VerificationRunner {
     return runner.begin(run, steps);
   }
 
-  /** The steps of a verification, from the latest revision if the instance's own lacks it, or a text that says why it cannot pass. */
+  /** The steps of a verification, from the latest revision if the instance's own lacks it or cannot start it, or a text that says why it cannot pass. */
   async #stepsOf(name: string): Promise<readonly ActionStep[] | string> {
     const own = stepsOfAction(name, this.#context);
-    if (own.length > 0) return own;
     const { parent, secrets, kind, reader, verifying, recorded } = this.#context;
     const revision = verifying?.latest;
+    // Without this, a release that mends a verification would wait for the form that cannot start.
+    const triesNewForm =
+      verificationsOf(parent.object).some((each) => each.name === name && each.postponed?.cannotStart) &&
+      this.#request?.subject.target?.includes(revision?.name ?? "");
+    if (own.length > 0 && !triesNewForm) return own;
     const cached = kind.children.of(parent);
     const next = revision && (await renderOutsidePass({ parent, secrets, revision, cached }, kind, { reader }));
     if (next === undefined || "state" in next) return next?.message ?? "its revision is not stored";
@@ -131,7 +167,9 @@ export function renderedVerifications({ rendered, parent, revision }: PassContex
     if (isExpected && form !== undefined && before !== undefined && before.failure === undefined && !forms.has(name))
       forms.set(name, form);
   }
-  const others = stored.filter(({ name, before, postponed }) => !forms.has(name) && (before ?? postponed));
+  const others = stored.filter(
+    ({ name, before, postponed, running }) => !forms.has(name) && (before ?? postponed ?? running),
+  );
   return [
     ...Array.from(forms, ([name, form]) => ({ ...stored.find((each) => each.name === name), name, form })),
     ...others.slice(-maxUnoffered).map((each) => ({ ...each, form: undefined, after: undefined })),
@@ -139,13 +177,15 @@ export function renderedVerifications({ rendered, parent, revision }: PassContex
 }
 
 /** Whether the instance is still as the release has seen it in its status. An edit or an undo may have come since. */
-function isAsReported({ parent: { object }, revision }: PassContext): boolean {
-  return (
-    conditionOf(object, "Ready")?.observedGeneration === object.metadata.generation &&
-    textAt(object, "status", "revision") === revision.name
-  );
+function isAsReported({ parent: { object }, revision }: PassContext, run: RecordedActionRun | undefined): boolean {
+  if (textAt(object, "status", "revision") !== revision.name) return false;
+  if (conditionOf(object, "Ready")?.observedGeneration === object.metadata.generation) return true;
+  if (run === undefined || !isVerification(run.action)) return false;
+  // A nested instance cannot tell whether its parent was edited or scaled. The release can, and withdraws its request after an edit.
+  const isNested = object.metadata.labels?.[instanceLabel] !== undefined;
+  return differsOnlyInReplicas(object) || (isNested && isRequestedByRelease(run));
 }
 
-function idOf({ when, subject }: VerificationRequest): string {
+function idOf({ when, subject }: OpenVerificationRun): string {
   return `${releaseRequestPrefix}${when} ${idOfTreeState(subject)}`;
 }

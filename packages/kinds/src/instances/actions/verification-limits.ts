@@ -1,33 +1,65 @@
 /** When a verification that has not finished is over all the same. Other actions may take any time. */
 
-import { numberAt, textAt } from "@slipway/objects";
+import { memberAt, numberAt, textAt } from "@slipway/objects";
 import { type ChildWait, diagnoseAfterMs } from "../timing.ts";
 
 /** What a step of an action waits for, or why it has failed. */
 export interface ActionStepWait extends ChildWait {
   /** When a release repeats the run, in milliseconds from now. It is present only if the failure says nothing about the instance. */
   readonly repeatInMs?: number | undefined;
+  /** What keeps the step from starting. Unlike a lack of `room`, a `fault` does not pass by itself. */
+  readonly obstacle?: "room" | "fault" | undefined;
 }
 
-/** How long a run waits for a full quota, and when it is repeated. A quota counts the previous Job and replaced pods for a moment. */
-const quotaMs = { patience: 15_000, repeat: 30_000 } as const;
+/** When a run that could not start is repeated, in milliseconds. */
+const repeatInMs = 30_000;
+
+interface Obstacle {
+  readonly is: ActionStepWait["obstacle"];
+  /** How long a run waits for the obstacle to pass. */
+  readonly patienceMs: number;
+}
+
+/** The reasons of a kubelet that cannot get the image, the settings or a volume of a container. */
+const startFault =
+  /, [\w.-]+: (?:ErrImage\w+|ImagePullBackOff|ImageInspectError|InvalidImageName|RegistryUnavailable|SignatureValidationFailed|CreateContainer\w*Error)\b|, FailedMount: .*(?:not found|non-existent)/;
 
 /**
- * Ends the wait of a verification that is past its deadline, or that a quota keeps refusing.
+ * Ends the wait of a verification that is past its deadline, or whose pod does not start.
  * @param runMs how long ago the run began
  */
 export function limitVerification(wait: ActionStepWait, runMs: number, deadlineMs: number, now: Date): ActionStepWait {
   const { live, message } = wait;
-  // Kubernetes says only in an Event that a quota has refused the pod of a Job.
-  const isRefused = /\b(?:exceeded|failed) quota: /.test(message) && !numberAt(live, "status", "active");
-  if (isRefused && !(wait.hasFailed && numberAt(live, "status", "failed")))
-    return { ...wait, hasFailed: runMs >= quotaMs.patience, repeatInMs: quotaMs.repeat, recheckMs: diagnoseAfterMs };
+  const lookMs = Math.max(diagnoseAfterMs, runMs / 2);
+  const obstacle = findObstacle(wait, deadlineMs);
+  if (obstacle !== undefined) {
+    const leftMs = obstacle.patienceMs - runMs;
+    return { ...wait, obstacle: obstacle.is, hasFailed: leftMs <= 0, repeatInMs, recheckMs: Math.min(lookMs, leftMs) };
+  }
   if (wait.hasFailed || live?.metadata.deletionTimestamp !== undefined) return wait;
 
   const startMs = Date.parse(textAt(live, "status", "startTime") || (live?.metadata.creationTimestamp ?? ""));
   const leftMs = deadlineMs - (live === undefined ? runMs : now.getTime() - startMs);
-  const lookMs = Math.max(diagnoseAfterMs, runMs / 2);
   if (leftMs > 0) return { ...wait, recheckMs: Math.min(wait.recheckMs ?? lookMs, lookMs, leftMs) };
-  if (live === undefined) return { ...wait, hasFailed: true, repeatInMs: quotaMs.repeat };
+  if (live === undefined) return { ...wait, hasFailed: true, repeatInMs };
   return { live, hasFailed: true, message: `it has not finished within ${deadlineMs / 1000} seconds: ${message}` };
+}
+
+/** A Job's status does not say why it has no running pod. The wait's message quotes that from the pod, or from an Event. */
+function findObstacle(
+  { live, message, hasFailed, obstacle }: ActionStepWait,
+  deadlineMs: number,
+): Obstacle | undefined {
+  const hasPod = (state: string): boolean => Boolean(numberAt(live, "status", state));
+  if (hasPod("ready") || (hasFailed && hasPod("failed"))) return undefined;
+  // A quota counts the previous Job and replaced pods for a moment.
+  if (!hasPod("active") && /\b(?:exceeded quota|failed quota|status unknown for quota): /.test(message))
+    return { is: "room", patienceMs: 15_000 };
+  if (hasPod("failed")) return undefined;
+  const isRefused = obstacle === "fault" || (!hasPod("active") && message.includes(", FailedCreate: "));
+  if (isRefused || startFault.test(message)) return { is: "fault", patienceMs: 0 };
+  // A new node or a place in a queue may take minutes, and a new Job would begin that wait again.
+  const isQueued =
+    memberAt(live, "spec", "suspend") === true || /, [\w.-]+: (?:Unschedulable|SchedulingGated)\b/.test(message);
+  return isQueued ? { is: "room", patienceMs: deadlineMs } : undefined;
 }

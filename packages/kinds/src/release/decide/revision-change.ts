@@ -5,6 +5,7 @@ import { definitionStatusOf } from "../../definition/definition-status.ts";
 import { controllerStatusFields } from "../../definition/status-schema.ts";
 import { haveSameChildren } from "../../record/child-fields.ts";
 import { type RevisionChange, specHashOf, type TreeNote } from "../../record/revision-change.ts";
+import { verificationsOf } from "../../record/verifications.ts";
 import { rolloutInstanceOf } from "../stored/instance.ts";
 import type { RevisionHistory } from "../stored/revisions.ts";
 import { isUnproven, revisionHistoryOf } from "../stored/revisions.ts";
@@ -27,11 +28,12 @@ export function revisionChangeAfter(
       ? changeWithoutMove(instance, status, history, treeOf)
       : changeByMove(instance, status, definition, treeOf());
   const replicasPath = textAt(definition, "spec", "scale", "specReplicasPath");
-  if (replicasPath === "" || found?.state === "Edited") return found;
-  // An instance needs a hash before it is scaled. So a restored one gets the state that it counts with, and so does a root.
+  if (replicasPath === "") return found;
+  // An instance needs a hash before it is scaled. So a restored one gets the state that it counts with, and so do a root and a verified one.
+  const isVerified = verificationsOf({ ...instance, status }).length > 0;
   const state = hasUnprovenChange(before, history)
     ? "Changed"
-    : found === undefined && treeOf()
+    : found === undefined && (isVerified || treeOf())
       ? "Unchanged"
       : undefined;
   const change: RevisionChange | undefined = found ?? (state && { state });

@@ -11,7 +11,7 @@ import { type Standing, standingOf } from "./standing.ts";
 import { nextStep } from "./step.ts";
 import type { Step } from "./step-types.ts";
 import { Forest, type Member, type Tree } from "./trees.ts";
-import { verificationRequestsOfStep } from "./verification-steps.ts";
+import { verificationRequestsOfStep, watchedVerificationsOf } from "./verification-steps.ts";
 
 export interface SchedulerInput extends LeaderKnowledge {
   readonly findNamespace?: FindNamespace | undefined;
@@ -69,4 +69,19 @@ export function verificationRequestsFor(
   const isWaiting = ({ step }: ScheduledRelease): number => Number(step.do === "wait" && step.for === "verification");
   const asked = all.toSorted((a, b) => isWaiting(a) - isWaiting(b)).flatMap(({ requests }) => [...requests]);
   return new Map(asked.flatMap(([member, request]) => (member.kind === kind ? [[member.instance.key, request]] : [])));
+}
+
+/** The verifications of an instance whose failure by hand counts against a release that is under way. */
+export function findWatchedVerifications(
+  kind: Kind,
+  key: string,
+  all: readonly ScheduledRelease[],
+): VerificationRequest | undefined {
+  return all
+    .filter(({ step }) => step.do !== "complete" || step.later.length > 0)
+    .flatMap(({ release, standings }) =>
+      release.snapshot.forest
+        .membersOf(kind, [key])
+        .flatMap((member) => watchedVerificationsOf(member, standings) ?? []),
+    )[0];
 }

@@ -36,7 +36,8 @@ export function verificationsIn(tree: Tree): readonly MemberVerification[] {
 /** What a result is about: the revisions that the tree runs, and the spec of its root. */
 export function verifiedTreeStateOf(tree: Tree): VerifiedTreeState {
   const revisions = [...new Set(tree.flatMap(({ instance }) => instance.revision || []))].sort(byCodeUnit).join();
-  return { revisions, spec: tree[0].instance.specId ?? "" };
+  const { unscaledSpecId, specId } = tree[0].instance;
+  return { revisions, spec: unscaledSpecId ?? specId ?? "" };
 }
 
 /** A verification's result after its tree's last move. */

@@ -7,7 +7,7 @@ import { isUnproven } from "../stored/revisions.ts";
 import { hasUnprovenChange, isAffected, isExcused, lastChangeOf, releaseAnswersFor } from "./blame.ts";
 import type { Release } from "./release.ts";
 import type { TreeTarget } from "./target.ts";
-import { hasMoved, type Member, type Tree } from "./trees.ts";
+import { hasMoved, isDown, type Member, type Tree } from "./trees.ts";
 import {
   hasRegressed,
   isPassingResult,
@@ -107,6 +107,24 @@ export function roundAfterMove(tree: Tree, members: readonly Member[], release: 
   if (tried.length === 0 || verifications.length === 0) return undefined;
   const isEdited = tried.some((each) => lastChangeOf(each)?.state === "Edited") || undefined;
   return { tree, when: "after", subject: { ...verifiedTreeStateOf(tree), isEdited }, sinceMs: 0, verifications };
+}
+
+/**
+ * The runs that have begun in a tree and are still of use, each as a round of its own. A tree is not ready while it scales, so
+ * without these an autoscaler could end every run.
+ */
+export function begunRoundsOf(tree: Tree, { kinds }: Release): readonly Round[] {
+  return tree.flatMap((member) => {
+    const { name = "", running } = member.instance.verifications?.find((each) => each.running) ?? {};
+    if (running === undefined || member.leftOut !== undefined) return [];
+    const { when, subject, sinceMs, root } = running;
+    const { revisions, spec } = verifiedTreeStateOf(tree);
+    const isWanted = (subject.target ?? []).every((revision) => kinds.some(({ latest }) => latest === revision));
+    if (!isWanted || subject.revisions !== revisions || subject.spec !== spec) return [];
+    const isScaling = root !== tree[0].instance.specId && tree.every(({ instance }) => instance.stall === undefined);
+    if (tree.some(isDown) && !isScaling) return [];
+    return { tree, when, subject, sinceMs, verifications: [verificationNamed(member, name)] };
+  });
 }
 
 /** `resume` does without a verification that has stopped the release although it had failed before. */

@@ -7,9 +7,15 @@ import { triedChangesIn } from "./changes.ts";
 import type { Release } from "./release.ts";
 import type { BehindStanding, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
-import { hasMoved, type Member } from "./trees.ts";
-import { isPassingResult, type MemberVerification } from "./verification-results.ts";
-import { isRoundPassed, type Round, roundForOtherRelease, verificationsThatAre } from "./verification-rounds.ts";
+import { hasMoved, isDown, type Member } from "./trees.ts";
+import { isPassingResult, type MemberVerification, resultAfterMove } from "./verification-results.ts";
+import {
+  begunRoundsOf,
+  isRoundPassed,
+  type Round,
+  roundForOtherRelease,
+  verificationsThatAre,
+} from "./verification-rounds.ts";
 import { beginTurn, innermostTrees, inTurnOrder } from "./waves.ts";
 
 type Standings = readonly Standing[];
@@ -47,7 +53,12 @@ export function verifyAndBeginTurn(
     const owed = roundForOtherRelease(own, release);
     return isOpen(owed) ? owed : own;
   });
-  return rounds.some(isOpen) ? { do: "wait", for: "verification", rounds, dueMs } : step;
+  // Without this wait, a tree that scales during its run would count as down, and move unverified.
+  const scaling = peers.flatMap(({ is, tree }) =>
+    is === "behind" && tree.some(isDown) ? begunRoundsOf(tree, release) : [],
+  );
+  const awaited = scaling.some(isOpen) ? scaling : rounds;
+  return awaited.some(isOpen) ? { do: "wait", for: "verification", rounds: awaited, dueMs } : step;
 }
 
 /** A tree in which a verification fails already goes last, because it can show no harm. */
@@ -142,18 +153,41 @@ export function verifyMovedTrees(release: Release, standings: Standings, sinceMs
 }
 
 /** A tree that has moved and cannot run a verification holds up its stage until another has passed that one. */
-export function awaitPostponedVerifications(
-  { settings }: Release,
-  standings: Standings,
-  sinceMs = 0,
-): Step | undefined {
+export function awaitPostponedVerifications(release: Release, standings: Standings, sinceMs = 0): Step | undefined {
   const all = roundsAfter(standings, sinceMs);
-  const postponed = all.filter((each) => verificationsThatAre("postponed", each).length > 0);
-  if (postponed.length === 0 || settings.isApprovedNow) return undefined;
+  const postponed = [...all, ...untriedRounds(release, standings)].filter(
+    (each) => verificationsThatAre("postponed", each).length > 0,
+  );
+  if (postponed.length === 0 || release.settings.isApprovedNow) return undefined;
   const passed = new Set(all.filter(isRoundPassed).flatMap(({ verifications }) => verifications.map(({ id }) => id)));
-  const rounds = postponed.filter((each) => verificationsThatAre("postponed", each).some(({ id }) => !passed.has(id)));
+  // Without this, a release that keeps the verifications of some tenants from starting would reach them all on another's pass.
+  const isLostByMove = (each: MemberVerification): boolean =>
+    each.postponed?.cannotStart === true && isPassingResult(each.before) && resultAfterMove(each) === undefined;
+  const rounds = postponed.filter((round) =>
+    verificationsThatAre("postponed", round).some((each) => !passed.has(each.id) || isLostByMove(each)),
+  );
   return rounds.length > 0 ? { do: "wait", for: "postponed", rounds } : undefined;
 }
+
+/**
+ * The rounds of a release that changes only a verification, if that starts in no tree. Such a release needs no proof, so it would
+ * otherwise complete, and give everybody a verification that holds up the next.
+ */
+function untriedRounds(release: Release, standings: Standings): readonly Round[] {
+  const behind = standings.filter((each) => each.is === "behind");
+  if (behind.some(({ gates }) => gates.length === 0)) return [];
+  const tried = triedChangesIn(release, standings);
+  return behind.flatMap(({ round }) =>
+    round?.verifications.some(
+      ({ id, postponed }) => postponed?.cannotStart && round.onlyFor?.includes(id) && !tried.has(id),
+    )
+      ? round
+      : [],
+  );
+}
+
+/** The waits that the scaling of any tree can cause. The runs that have begun outlast them. */
+const briefWaits: ReadonlySet<string> = new Set(["wave", "outage", "minReady", "settling", "verification"]);
 
 /** What the release asks of its instances with this step. An instance ends a run that is no longer asked for. */
 export function verificationRequestsOfStep(
@@ -171,16 +205,33 @@ export function verificationRequestsOfStep(
   const remaining = hasFailure ? roundsAfter(standings, 0).filter((each) => isSteady(each, release)) : [];
   // Without its request, an instance would forget that a run is postponed, and be asked again at once.
   const isRepeated = ({ verifications }: Round): boolean => verifications.some(({ postponed }) => postponed);
-  const rounds = [...remaining.filter(isOpen), ...(isStopped ? remaining : others).filter(isRepeated), ...asked];
+  const goesOn = step.do === "move" || (wait !== undefined && briefWaits.has(wait.for));
+  const begun = goesOn ? standings.flatMap(({ tree }) => begunRoundsOf(tree, release)) : [];
+  const rounds = [
+    ...begun,
+    ...remaining.filter(isOpen),
+    ...(isStopped ? remaining : others).filter(isRepeated),
+    ...asked,
+  ];
   const requests = new Map<Member, VerificationRequest>();
   for (const { when, subject, sinceMs, verifications, tree } of rounds) {
     if (tree.some(({ instance }) => instance.action)) continue;
     for (const { member } of verifications) {
       const names = verifications.flatMap((each) => (each.member === member ? each.name : []));
-      requests.set(member, { when, subject, sinceMs, names });
+      requests.set(member, { when, subject, sinceMs, names, root: tree[0].instance.specId });
     }
   }
   return requests;
+}
+
+/** The verifications of a member whose failure counts against the release, whoever has asked for a run that began after `sinceMs`. */
+export function watchedVerificationsOf(member: Member, standings: Standings): VerificationRequest | undefined {
+  const round = standings.find(({ tree }) => tree === member.tree)?.round;
+  if (round?.when !== "after" || member.tree.some(({ instance }) => instance.action)) return undefined;
+  const names = round.verifications.flatMap((each) => (each.member === member ? each.name : []));
+  // A run that has begun while a member was restarting says nothing about the new code.
+  const sinceMs = Math.max(...member.tree.map(({ instance }) => instance.readySinceMs ?? 0));
+  return { when: "after", subject: round.subject, names, sinceMs };
 }
 
 function roundsAfter(standings: Standings, sinceMs: number): readonly Round[] {

@@ -13,7 +13,7 @@ import { runningActionOf } from "../../record/action-record.ts";
 import { declaredHooksOf } from "../../record/declared-hooks.ts";
 import { conditionRegressionOf } from "../../record/failing-conditions.ts";
 import { restoredRecordOf } from "../../record/instance-record.ts";
-import { type RevisionChange, revisionChangeOf } from "../../record/revision-change.ts";
+import { type RevisionChange, revisionChangeOf, unscaledSpecHashOf } from "../../record/revision-change.ts";
 import { type Verification, verificationsOf } from "../../record/verifications.ts";
 
 /** On an instance: the controller leaves it and its children alone. */
@@ -36,6 +36,8 @@ export interface RolloutInstance {
   readonly isDeleted?: boolean | undefined;
   /** The uid and the generation, which differ after an edit, and for a new instance of the same name. */
   readonly specId?: string | undefined;
+  /** Like `specId`, but scaling leaves it as it is. @default the instance cannot be scaled */
+  readonly unscaledSpecId?: string | undefined;
   /** For each custom child that waits for one of another kind, the two kinds: `acme.example/Front acme.example/Store`. */
   readonly dependencies?: readonly string[] | undefined;
   readonly isReady: boolean;
@@ -95,6 +97,7 @@ function asReported(instance: KubernetesObject): RolloutInstance {
     metadata.labels?.[instanceLabel],
   ];
   const [run, verifications] = [runningActionOf(instance), verificationsOf(instance)];
+  const specHash = unscaledSpecHashOf(instance);
   return {
     key: formatKey(metadata),
     namespace: metadata.namespace ?? "",
@@ -102,6 +105,7 @@ function asReported(instance: KubernetesObject): RolloutInstance {
     isActive: metadata.deletionTimestamp === undefined && !isInstancePaused(instance),
     isDeleted: metadata.deletionTimestamp !== undefined,
     specId: `${metadata.uid}/${metadata.generation}`,
+    unscaledSpecId: specHash && `${metadata.uid}/${specHash}`,
     dependencies: dependenciesOf(instance),
     isReady: trueCondition(instance, "Ready") !== undefined,
     findings: ready?.status === "True" ? findingsOf(instance) : undefined,

@@ -148,7 +148,9 @@ function gateOfTrees(
       return {
         reason: "Action",
         message: `${subject} ${describePostponedVerification(gate.verification)}. The run is repeated. ${adviseApproveNow(lead, scheduled)}`,
-        isBrief: gate.verification.postponed?.isBrief,
+        isBrief: waiting.some(
+          ({ gates: [each] }) => each?.is === "verification" && each.verification.postponed?.isBrief,
+        ),
       };
     case "window": {
       const windows = namespaces.flatMap((each) => describeWindow(each, lead.calendar) ?? []);
@@ -157,6 +159,15 @@ function gateOfTrees(
       return { reason: "Window", message, until: untilMs === undefined ? undefined : formatTime(new Date(untilMs)) };
     }
   }
+}
+
+/** Says why a verification of one of these trees does not start, if one does not. */
+export function describeVerificationObstacle(standings: readonly Standing[]): string | undefined {
+  for (const { name, member, running, postponed } of standings.flatMap(({ round }) => round?.verifications ?? [])) {
+    const why = running?.obstacle ?? postponed?.why;
+    if (why !== undefined) return `${member.instance.key} has no result of ${name}: ${why.replace(/\.$/, "")}`;
+  }
+  return undefined;
 }
 
 /** Parts a gate's message for display. Its last sentence has the command that opens the gate, if one does. */

@@ -11,7 +11,13 @@ import type { ScheduledRelease } from "../decide/schedule.ts";
 import { lags } from "../decide/trees.ts";
 import type { Kind } from "../stored/kind.ts";
 import type { ReleaseState } from "../stored/release-state.ts";
-import { awaitedApprovalsOf, gateOfStep, isReleaseAtRest, splitGateMessage } from "./gates.ts";
+import {
+  awaitedApprovalsOf,
+  describeVerificationObstacle,
+  gateOfStep,
+  isReleaseAtRest,
+  splitGateMessage,
+} from "./gates.ts";
 import { describeHalted, describeOutage, describeStop, hiddenCauseOf } from "./stops.ts";
 import {
   commandArgumentsOfKind,
@@ -141,7 +147,7 @@ function describeHalt(
 }
 
 /** What a release is doing while it is at no gate. */
-function describeWork(kind: Kind, state: ReleaseState, { step, release }: ScheduledRelease): string {
+function describeWork(kind: Kind, state: ReleaseState, { step, release, standings }: ScheduledRelease): string {
   const at = (lead: Kind = kind): string => (lead === kind ? "" : `its release is at ${titleOfKind(lead)}: `);
   const wait = step.do === "wait" ? step : undefined;
   if (step.do === "check") return "checking the others";
@@ -156,7 +162,8 @@ function describeWork(kind: Kind, state: ReleaseState, { step, release }: Schedu
         : step.stage === undefined
           ? "after the move"
           : "at the end of the stage";
-    return `verifying ${listMemberKeys(wait.rounds.map(({ tree }) => tree[0]))} ${when}: ${listSome([...names], ", ", 3)}`;
+    const obstacle = describeVerificationObstacle(standings);
+    return `verifying ${listMemberKeys(wait.rounds.map(({ tree }) => tree[0]))} ${when}: ${listSome([...names], ", ", 3)}${obstacle ? `. ${obstacle}` : ""}`;
   }
   if (wait?.for === "outage")
     return at(wait.trees[0]?.member.kind) + describeOutage(wait.trees, "moved earlier and must recover first");

@@ -7,6 +7,7 @@ import { treeVerdicts } from "../decide/verdict.ts";
 import { isPassingResult, resultAfterMove, verificationsIn } from "../decide/verification-results.ts";
 import { verificationsThatAre } from "../decide/verification-rounds.ts";
 import { describeGates } from "./forecast.ts";
+import { describeVerificationObstacle } from "./gates.ts";
 import { podCauseIn } from "./pod-cause.ts";
 import type { TreeRow } from "./release-view.ts";
 import { titleOfKind } from "./words.ts";
@@ -52,7 +53,7 @@ function describeWait(standing: Standing, hasNamespaces: boolean): string {
   if (why && standing.is === "leftOut") return why;
   if (why && standing.is === "updated") return `${titleOfKind(member.kind)} ${member.instance.key} is left out: ${why}`;
   const gates = standing.is === "behind" && !standing.target.isUrgent && hasNamespaces ? describeGates(standing) : [];
-  return gates.length === 0 ? "" : `due ${gates.join(", ")}`;
+  return gates.length === 0 ? (describeVerificationObstacle([standing]) ?? "") : `due ${gates.join(", ")}`;
 }
 
 function verificationOf({ is, tree, round }: Standing): TreeRow["verification"] {
