@@ -65,8 +65,9 @@ async function slipway(line: string, interruptsAt = "nowhere") {
   const { host, stdout, stderr } = streams(tmpdir());
   interruption = { path: interruptsAt, stop: new AbortController() };
   const interrupted = interruption.stop.signal;
-  const code = await main([...line.split(" "), "--kubeconfig", server.kubeconfig], {
+  const code = await main(line.split(" "), {
     ...host,
+    env: { KUBECONFIG: server.kubeconfig },
     interrupted,
     canAsk: true,
     ask: async () => "no",

@@ -325,6 +325,7 @@ const scenes: Record<RemedyName, readonly [Scene, ...Scene[]]> = {
   TakeFields: [contested("2")],
   LeaveFields: [contested("theirs")],
   AllowEmpty: [ofSet("settings('a')", "", lacks("ConfigMap/a"))],
+  NoPrune: [ofSet("for (const name of 'abcdefghijkl') settings(name)", "settings('a')", has("ConfigMap/b", '"b"'))],
   PruneMore: [ofSet("for (const name of 'abcdefghijkl') settings(name)", "settings('a')", lacks("ConfigMap/b"))],
 };
 

@@ -107,7 +107,7 @@ test("a rollback that cannot work names the undo", async () => {
   await publish("wiki", module("Wiki", { theme: text }, configMap("name", '"new"')));
   await order("Wiki", "wiki", { theme: "dark" });
   for (const flag of ["--dry-run", "--yes"])
-    expect(await run(1, "rollback", "--set", "wiki", flag)).toContain("run: slipway kinds undo Wiki\n");
+    expect(await run(1, "rollback", "--set", "wiki", flag)).toContain("run: slipway kinds undo Wiki --kubeconfig ");
   await run(0, "kinds", "undo", "Wiki");
   expect(await valueIn("wiki")).toBe("old");
 });

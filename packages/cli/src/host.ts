@@ -25,6 +25,8 @@ export interface CliHost {
   readonly hasColors?: boolean | undefined;
   /** The warnings so far. Present only under `--strict`. */
   readonly printedWarnings?: readonly string[] | undefined;
+  /** The API groups that offered commands add to the names of kinds, which are in lower case here. `main` provides it. */
+  readonly kindGroups?: Map<string, string> | undefined;
   /** Everything on standard input. */
   readInput?(): Promise<string>;
   /** Shows a question and resolves to the line that is typed. */

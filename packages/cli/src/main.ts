@@ -44,12 +44,14 @@ export function loadCommands([name = ""]: readonly string[]): Promise<CliCommand
   return Promise.all((named === undefined ? Object.values(commands) : [named]).map((load) => load()));
 }
 
-/** Before a command's action, spells out what `--env`, a kind's name and a missing input stand for. */
+/** Before a command's action, spells out what `--env`, a kind's name and a missing input stand for, and aims its output at its cluster. */
 const resolvers: CliCommand = {
   register(program, host) {
     program.hook("preAction", async (_, command) => {
       if (command.options.some(({ long }) => long === "--env"))
         (await import("./environment/flags.ts")).resolveEnvironment(command, host.cwd);
+      if (command.options.some(({ long }) => long === "--context"))
+        Object.assign(host, (await import("./clusters/aimed-output.ts")).aimedOutputs(command.opts(), host));
       if (
         command.args.length > 0 ||
         command.registeredArguments.some((each) => ["input", "kind", "module"].includes(each.name()))

@@ -164,9 +164,7 @@ test("a kind is planned, rolled out, undone, resumed and deleted", async () => {
   await write("note.ts", noteModule({ text: 'name === "b" ? "broken" : "two"' }));
   const stalled = await slipway("apply note.ts");
   expect(stalled.code, stalled.all).toBe(1);
-  expect(stalled.stderr).toMatch(
-    /error: Note: RolloutStopped: default\/b.*slipway kinds undo Note.*\nIf this run had --env/,
-  );
+  expect(stalled.stderr).toMatch(/error: Note: RolloutStopped: default\/b.*slipway kinds undo Note/);
   expect(await textOf(client, "d")).toBe("one");
   expect((await slipway("explain note/b")).stdout).toContain("└─ ConfigMap/b");
 

@@ -69,7 +69,7 @@ export async function goOn(
       if (open.some(isDue)) return act(name, member.flags, member.host);
       const advice =
         first.state === "absent"
-          ? "Run slipway apply with these environments."
+          ? "Apply the input to these environments first."
           : `To see why: slipway kinds status ${first.kind}`;
       throw new SlipwayError(
         printable(`there is nothing to ${action}: in this cluster, ${first.kind} ${first.words}. ${advice}`),
@@ -85,7 +85,7 @@ export async function goOn(
   }
   if (idle !== undefined)
     return (await list.attempt(idle, ({ flags, host }) => act(name, flags, host))).value ?? exitCodes.failure;
-  list.host.stdout.write(`Every cluster has proved the release, so there is nothing to ${action}.\n`);
+  list.host.stdout.write(`The release has passed in every cluster, so there is nothing to ${action}.\n`);
   return exitCodes.success;
 }
 

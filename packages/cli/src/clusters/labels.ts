@@ -1,5 +1,3 @@
-/** In a run over several clusters, each line begins with the environments that it is about. */
-import { shellWord } from "@slipway/objects/facts";
 import type { CliHost } from "../host.ts";
 import type { Line } from "../plan/lines.ts";
 
@@ -19,26 +17,18 @@ export function labelLines(lines: readonly Line[], all: readonly string[]): read
     labels.reduce((widest, { length }) => Math.max(widest, length), 0),
     40,
   );
-  return lines.map(({ text, of }, index) =>
-    text === ""
-      ? ""
-      : `${labels[index]?.padEnd(width)} ${aimedAt(
-          text,
-          all.filter((name) => of.includes(name)),
-        )}`,
-  );
+  return lines.map(({ text }, index) => (text === "" ? "" : `${labels[index]?.padEnd(width)} ${text}`));
 }
 
-/**
- * Adds `--env` to the commands for kinds that a line offers, which would otherwise act on the current context. A controller writes
- * most of them, and knows no environment. Quoted text is a user's value, and stays as it is.
- */
-function aimedAt(line: string, names: readonly string[]): string {
-  const flag = `--env ${names.map(shellWord).join(",")}`;
-  return line.replace(
-    /"(?:[^"\\]|\\.)*"|(slipway kinds (?:approve|resume|undo|status) [A-Z]\w*(?:\.[\w-]+)*)/g,
-    (found, command) => (command === undefined ? found : `${command} ${flag}`),
-  );
+/** The environments that a line's label names, or all if it has none. */
+export function environmentsOfLine<Each extends { readonly env: string }>(
+  line: string,
+  all: readonly Each[],
+): readonly Each[] {
+  const label = /^\[(.*?)\] /.exec(line)?.[1] ?? "";
+  const [first = -1, last = -1] = label.split(" to ").map((name) => all.findIndex(({ env }) => env === name));
+  const named = last >= 0 ? all.slice(first, last + 1) : all.filter(({ env }) => label.split(",").includes(env));
+  return named.length > 0 ? named : all;
 }
 
 /** A host whose output, and that of the programs which it runs, is about these environments. */
@@ -68,7 +58,7 @@ function withLabel(output: CliHost["stdout"], names: readonly string[], all: rea
     write(text) {
       const lines = text
         .split("\n")
-        .map((line) => aimedAt(line, names))
+
         .map((line, index) => (line !== "" && (index > 0 || isAtStart) ? `${label} ${line}` : line));
       if (text !== "") isAtStart = text.endsWith("\n");
       output.write(lines.join("\n"));

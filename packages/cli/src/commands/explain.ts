@@ -16,6 +16,7 @@ import {
 } from "@slipway/objects";
 import { actionRunsOf, offeredActionsOf } from "@slipway/objects/facts";
 import type { CliCommand } from "../command.ts";
+import { addEnvOption } from "../environment/flags.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { describeActions, formatExplanation, rowsOf } from "../explain/format-explanation.ts";
 import {
@@ -46,7 +47,7 @@ interface Report {
 
 export const explainCommand: CliCommand = {
   register(program, host, run) {
-    addConnectionFlags(program.command("explain"))
+    addEnvOption(addConnectionFlags(program.command("explain")))
       .description("Show an application or any other object with all its children, and why it is not ready.")
       .argument("<kind/name...>", "the object: postgres/orders, or postgres orders")
       .option("-n, --namespace <name>", "the namespace of the object (default: the context's namespace)")

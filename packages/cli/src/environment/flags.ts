@@ -4,6 +4,7 @@ import { isKindModule, namesProgram } from "@slipway/inputs";
 import { SlipwayError } from "@slipway/objects";
 import { shellWord } from "@slipway/objects/facts";
 import { type Command, Option } from "commander";
+import { commandsTaking } from "../output/offered-commands.ts";
 import { ifRepeated } from "../repeated-flags.ts";
 import { usage } from "../usage.ts";
 import { type EnvironmentFlags, type Invocation, listedIn, selectEnvironment } from "./select.ts";
@@ -16,7 +17,7 @@ export function addEnvironmentFlags(command: Command): Command {
 }
 
 export function addEnvOption(command: Command): Command {
-  const takesList = takingLists.includes(titleOf(command));
+  const takesList = commandsTaking.environments.includes(titleOf(command));
   const more = takesList ? ", or several in their order, with commas between them" : "";
   const option = new Option("--env <name>", `an environment from slipway.environments in package.json${more}`);
   return command.addOption(
@@ -32,7 +33,7 @@ export function addEnvOption(command: Command): Command {
 export function resolveEnvironment(command: Command, cwd: string): void {
   if (command.name() === "synth") return; // it also runs without `main`, so it selects its environment itself
   const invocation =
-    command.parent?.name() === "kinds"
+    command.parent?.name() === "kinds" || command.name() === "explain"
       ? { flags: command.opts(), inputs: command.args, cwd, needsCluster: false, needsInput: false, needsSet: false }
       : invocationOnSet(command, cwd);
   const names = listedIn(invocation);
@@ -42,7 +43,7 @@ export function resolveEnvironment(command: Command, cwd: string): void {
   }
   const isOfKinds = command.parent?.name() === "kinds";
   const title = titleOf(command);
-  if (!takingLists.includes(title))
+  if (!commandsTaking.environments.includes(title))
     throw usage(`--env ${names.join(",")}: slipway ${title} takes only one environment.`);
   // The commands for kinds compare each cluster with the input, for which their argument stands if it is a module.
   const module = isOfKinds ? invocation.inputs.find((word) => isKindModule(resolve(cwd, word))) : undefined;
@@ -59,18 +60,6 @@ export function resolveEnvironment(command: Command, cwd: string): void {
 export interface EnvironmentList {
   readonly environments?: readonly (EnvironmentFlags & { readonly env: string })[];
 }
-
-const takingLists = [
-  "plan",
-  "diff",
-  "apply",
-  "status",
-  "rollback",
-  "kinds status",
-  "kinds approve",
-  "kinds resume",
-  "kinds undo",
-];
 
 function titleOf(command: Command): string {
   return command.parent?.name() === "kinds" ? `kinds ${command.name()}` : command.name();

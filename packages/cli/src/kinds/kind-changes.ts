@@ -31,6 +31,7 @@ import { totalRequests } from "./format-requests.ts";
 import { formatProof, formatSchedule } from "./format-schedule.ts";
 import { readGains } from "./format-summary.ts";
 import { hideCode } from "./hide-code.ts";
+import { noteKindGroups } from "./kind-groups.ts";
 import { printingCounts, printingProgress, reportFailure } from "./progress.ts";
 import { openRenderer } from "./renderer.ts";
 import { type KindSection, type Subject, sectionOf } from "./subjects.ts";
@@ -90,6 +91,11 @@ export async function previewKinds(
   if (!installs) {
     await assertKindsServed(client, signal);
     await assertFormatsServed(definitions, client, signal);
+    await noteKindGroups(
+      definitions.map(({ metadata }) => metadata.name ?? ""),
+      client,
+      host,
+    );
   }
 
   const [
@@ -197,6 +203,7 @@ export async function previewKinds(
           pending.push({ definition: name, revision: preview.revision, reason: "Kind", message });
           continue;
         }
+        await noteKindGroups([name], client, host);
         using _ = watchTerminations(name, client, host);
         const message = await followRollout(
           definition,

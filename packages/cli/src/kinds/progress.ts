@@ -11,28 +11,17 @@ import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { CliHost } from "../host.ts";
 
 export function printingProgress(client: KubeClient, host: CliHost): Omit<WaitOptions, "timeoutMs"> {
-  let isNoted = false;
   return {
     client,
     signal: host.interrupted,
     now: () => host.server.now(),
-    onProgress(line) {
-      const note = isNoted ? "" : noteOnCluster(line);
-      isNoted ||= note !== "";
-      host.stderr.write(`${printable(line)}\n${note}`);
-    },
+    onProgress: (line) => host.stderr.write(`${printable(line)}\n`),
   };
-}
-
-/** Advice to approve, undo or resume is written without knowing how this run has chosen its cluster. */
-function noteOnCluster(message: string): string {
-  const note = "If this run had --env, --context or --kubeconfig, pass the same to slipway kinds.\n";
-  return /slipway kinds (?:undo|resume|approve)/.test(message) ? note : "";
 }
 
 export function reportFailure(kind: string, failure: string | undefined, { stderr }: CliHost): ExitCode {
   if (failure === undefined) return exitCodes.success;
-  stderr.write(`error: ${printable(`${kind}: ${failure}`)}\n${noteOnCluster(failure)}`);
+  stderr.write(`error: ${printable(`${kind}: ${failure}`)}\n`);
   return exitCodes.failure;
 }
 

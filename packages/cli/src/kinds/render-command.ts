@@ -10,6 +10,7 @@ import type { ConnectionFlags } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { inputHostOf } from "../input-host.ts";
 import { formatData } from "../output/data.ts";
+import { verbatim } from "../output/inert.ts";
 
 export interface RenderFlags extends ConnectionFlags {
   readonly live?: boolean;
@@ -43,7 +44,7 @@ export async function printRendered(
   mask = <Value extends JsonValue>(value: Value): Value => value,
 ): Promise<ExitCode> {
   const say = (line: string): void => void host.stderr.write(`${mask(line)}\n`);
-  await using renderer = createRenderer({ log: say });
+  await using renderer = createRenderer({ log: (line) => void host.stderr.write(`${verbatim(mask(line))}\n`) });
   const items: JsonObject[] = [];
   for (const instance of instances) {
     const {
@@ -55,7 +56,7 @@ export async function printRendered(
     items.push(...children.map(mask));
     for (const warning of warnings) say(`warning: ${warning}`);
     for (const text of waiting) say(`not ready: ${printable(text)}`);
-    if (Object.keys(status).length > 0) host.stderr.write(formatData({ status: mask(status) }, "yaml"));
+    if (Object.keys(status).length > 0) host.stderr.write(verbatim(formatData({ status: mask(status) }, "yaml")));
   }
   host.stdout.write(
     flags.output === "json" ? formatData({ apiVersion: "v1", kind: "List", items }, "json") : formatYamlStream(items),

@@ -18,6 +18,7 @@ import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { type ConnectionFlags, connectOptions } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { listSome } from "./format-preview.ts";
+import { noteKindGroups } from "./kind-groups.ts";
 import { printingProgress, reportFailure } from "./progress.ts";
 import { printTerminations } from "./terminations.ts";
 import { printUndoPlan } from "./undo-plan.ts";
@@ -39,6 +40,7 @@ const planLimitMs = 8_000;
 
 export async function runUndo(name: string, flags: RolloutFlags, host: CliHost): Promise<ExitCode> {
   await using client = await connect(connectOptions(flags, host));
+  await noteKindGroups([name], client, host);
   const deciding = asDecider(client, host);
   const scope = await findUndoScope(name, flags, { client, signal: host.interrupted });
   const verifyAgain = noteFailures(
@@ -70,6 +72,7 @@ export async function runUndo(name: string, flags: RolloutFlags, host: CliHost):
 
 export async function runResume(name: string, flags: RolloutFlags, host: CliHost): Promise<ExitCode> {
   await using client = await connect(connectOptions(flags, host));
+  await noteKindGroups([name], client, host);
   const { skip = [] } = flags;
   const changes = await resumeKind(name, flags, await asDecider(client, host));
   const without = skip.length === 0 ? "" : ` without ${listSome(skip)}`;
@@ -80,6 +83,7 @@ export async function runResume(name: string, flags: RolloutFlags, host: CliHost
 
 export async function runApprove(name: string, flags: RolloutFlags, host: CliHost): Promise<ExitCode> {
   await using client = await connect(connectOptions(flags, host));
+  await noteKindGroups([name], client, host);
   const changes = await approveKind(name, flags, {
     ...(await asDecider(client, host)),
     timeoutMs: flags.timeout * 1000,
@@ -99,6 +103,7 @@ export async function runPause(
   host: CliHost,
 ): Promise<ExitCode> {
   await using client = await connect(connectOptions(flags, host));
+  await noteKindGroups([name], client, host);
   const kinds = await pauseKind(name, flags, await asDecider(client, host));
   const target = `${kinds[0]}${kinds.length > 1 ? " --release" : ""}`;
   host.stdout.write(

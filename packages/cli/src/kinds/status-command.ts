@@ -12,6 +12,7 @@ import { formatData } from "../output/data.ts";
 import { formatError } from "../output/error.ts";
 import { formatKinds } from "./format-kinds.ts";
 import { formatRelease } from "./format-release.ts";
+import { noteKindGroups } from "./kind-groups.ts";
 import { explainFailures, readExplainedKind } from "./terminations.ts";
 
 export interface StatusFlags extends ConnectionFlags, EnvironmentList {
@@ -31,6 +32,7 @@ export interface Reading {
 
 export async function runStatus(name: string | undefined, flags: StatusFlags, host: CliHost): Promise<ExitCode> {
   await using client = await connect(connectOptions(flags, host));
+  if (name !== undefined) await noteKindGroups([name], client, host);
   return await showReadings(
     () => (name === undefined ? readAll(client, flags, host) : readOne(name, client, flags, host)),
     flags,

@@ -6,6 +6,7 @@ import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { createRecorder, type HistoryFlags } from "../flags/history-flags.ts";
 import type { PlanFlags } from "../flags/set-flags.ts";
 import { inputHostOf } from "../input-host.ts";
+import { verbatim } from "../output/inert.ts";
 import { type Launch, launch, type RunFlags } from "./launch.ts";
 import { readingOf, toPlanOptions } from "./make-plan.ts";
 import { type Commit, originFinder, readCommit } from "./origin.ts";
@@ -49,7 +50,8 @@ export async function applyInput(
   if (exitCode === exitCodes.failure && flags.rollbackOnFailure === true) await undoFailure(run);
   if (exitCode === exitCodes.success && hasChanged) {
     const notes = await readChartNotes(paths, compiled, inputHostOf(host), readingOf(flags, cluster));
-    for (const text of notes) (flags.output === "text" ? host.stdout : host.stderr).write(`NOTES:\n${text}\n`);
+    for (const text of notes)
+      (flags.output === "text" ? host.stdout : host.stderr).write(`NOTES:\n${verbatim(text)}\n`);
   }
   return exitCode;
 }

@@ -1,9 +1,10 @@
 import { SlipwayError } from "@slipway/objects";
-import { FailureError, formatFailure } from "@slipway/objects/facts";
+import type { FailureError } from "@slipway/objects/facts";
 
 /** Formats an error for the user: its message and chain of causes, without a stack trace. */
 export function formatError(error: unknown): string {
-  if (FailureError.isFailureError(error)) return `error: ${formatFailure(error.failure)}\n`;
+  // Only the type is imported, because `synth` loads this file at each start.
+  if (SlipwayError.isSlipwayError(error) && "failure" in error) return `error: ${(error as FailureError).format()}\n`;
   const lines: string[] = [];
   for (let current: unknown = error; current !== undefined; ) {
     const message = current instanceof Error ? current.message : String(current);

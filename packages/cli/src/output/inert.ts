@@ -27,3 +27,8 @@ export function paint(style: Parameters<typeof styleText>[0], text: string): str
 
 /** Erases the current line of an {@link inert} output. */
 export const clearLine: string = `${fence}\r\u001b[K${fence}`;
+
+/** Marks a user's text for an {@link inert} output, so that a command in it is not taken for one that we offer. */
+export function verbatim(text: string): string {
+  return text.replace(/(?<=kubectl|slipway) /g, `${fence}${fence} `);
+}

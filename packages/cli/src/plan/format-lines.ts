@@ -1,5 +1,6 @@
 import { type Difference, isJsonArray, type JsonValue } from "@slipway/objects";
 import { escapeControls } from "@slipway/objects/compose";
+import { verbatim } from "../output/inert.ts";
 import { loadDiff } from "../output/load-now.ts";
 
 /** Texts that differ in more lines than this are shown as replaced. */
@@ -18,7 +19,7 @@ export function formatLines(difference: Difference, isComplete: boolean): readon
   const lines = diffLines(before, after);
   const [added, removed] = ["+", "-"].map((sign) => lines.filter((line) => line.startsWith(sign)).length);
   const head = `${difference.path}: ${difference.change} (lines: +${added} -${removed})`;
-  return isComplete ? [head, ...lines.map((line) => `  ${escapeControls(line)}`)] : [head];
+  return isComplete ? [head, ...lines.map((line) => `  ${verbatim(escapeControls(line))}`)] : [head];
 }
 
 /** A list of strings, such as a command with a script, is written like a YAML list. */

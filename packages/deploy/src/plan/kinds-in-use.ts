@@ -8,7 +8,7 @@ import {
   type RequestOptions,
   textsAt,
 } from "@slipway/objects";
-import { hasStatusCode } from "@slipway/objects/facts";
+import { hasStatusCode, remedy } from "@slipway/objects/facts";
 import { listFirst } from "@slipway/objects/internal";
 import type { Removal } from "../model/change.ts";
 import { isDeletedKindInUse } from "../model/deleted-kind.ts";
@@ -34,10 +34,9 @@ export async function protectKindsInUse(
     );
     if (fact === undefined && outer === undefined) continue;
     const facts = [fact, outer && `${outer.ref.name} nests it`].filter(Boolean).join(", and ");
-    const remedy = fact === undefined ? "remove it from creates" : "delete the instances first";
+    const advice = `To keep the kind, pass ${remedy("NoPrune")} or put it back into the input. It can be removed only once nothing uses it.`;
     result = result.map((each): Removal => {
-      if (each.ref === ref)
-        return { action: "blocked", ref, reason: `${facts}. Put the kind back into the input, or ${remedy}.` };
+      if (each.ref === ref) return { action: "blocked", ref, reason: `${facts}. ${advice}` };
       const isNeeded = each.action === "delete" && isRightOf(ref.name, each.ref);
       return isNeeded ? { action: "keep", ref: each.ref, reason: `still used by KindDefinition/${ref.name}` } : each;
     });

@@ -205,7 +205,7 @@ export function checkSetLimit(deletions: number, members: number, options: SetPr
     return allowEmpty ? undefined : `the input is empty. Pass ${remedy("AllowEmpty")} to delete everything.`;
   }
   if (!exceedsPruneLimit(deletions, members, pruneLimit)) return undefined;
-  return `this would delete ${deletions} of ${members} objects. Pass ${remedy("PruneMore")} to allow it.`;
+  return `this would delete ${deletions} of ${members} objects. Pass ${remedy("NoPrune")} to keep them, or ${remedy("PruneMore")} to allow it.`;
 }
 
 // Rules for the children of a parent, whose author gives consent with an annotation

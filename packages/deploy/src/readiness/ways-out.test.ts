@@ -43,9 +43,7 @@ test.for([
 ])("%s leads to the pods that wait for these", async (message) => {
   const unrelated = { ...ref("Deployment"), name: "mail" };
   const leaving = [ref("Service"), ref("StatefulSet", "other"), ref("Deployment"), unrelated];
-  expect(await advice(message, { leaving })).toMatch(
-    /downtime.*same cluster, run: kubectl delete deployment\/web -n shop$/,
-  );
+  expect(await advice(message, { leaving })).toMatch(/downtime.*are ready: kubectl delete deployment\/web -n shop$/);
   expect(await advice(message, { leaving: [unrelated] })).not.toContain("kubectl");
   expect(await advice(message, { object: deployment(3, 0) })).toContain("maxUnavailable to 1");
   expect(await advice(message, { object: deployment(4, 0) })).toMatch(/or stop other pods$/);

@@ -110,7 +110,7 @@ async function findShortageAdvice(
     const words = holders.map(({ kind, name }) => shellWord(`${kind.toLowerCase()}/${name}`));
     const command = remedy("DeleteJobOrPod", `${words.join(" ")} -n ${shellWord(namespace)}`);
     const cost = "with downtime until the new pods are ready";
-    return `${prunedLater(holders)}. ${harmless}, or stop them first, ${cost}. Against the same cluster, run: ${command}`;
+    return `${prunedLater(holders)}. ${harmless}, or stop them first, ${cost}: ${command}`;
   }
   if (!keepsAllOldPods(object)) {
     const fact = workloads.length > 0 && harmless !== ownClaim ? `${prunedLater(workloads)}. ` : "";

@@ -87,7 +87,7 @@ async function checkKindDefinitions({ client }: Installation): Promise<Finding[]
   if (!(await servesKindDefinitions(client)))
     return [error(`${kind}.${group}: not installed, so no kind can be defined`, `Run ${workload.install}.`)];
   const definitions = (await client.list(kindDefinitionKind)).items as readonly KindDefinition[];
-  const findings = definitions.flatMap(checkKindDefinition);
+  const findings = definitions.flatMap((each) => checkKindDefinition(each, definitions));
   for (const definition of definitions) findings.push(...(await checkInstances(definition, client)));
   return findings;
 }
@@ -192,16 +192,19 @@ function rightsOf(role: KubernetesObject): string[] {
   );
 }
 
-function checkKindDefinition(definition: KindDefinition): Finding[] {
+function checkKindDefinition(definition: KindDefinition, all: readonly KindDefinition[]): Finding[] {
   const { state, reason, message } = stateOf(definition);
   if (state === "ready") return [];
   const ref = `${kindDefinitionKind.kind}/${definition.metadata.name}`;
   if (state === "unseen")
     return [warning(`${ref}: the controller has not seen its latest change`, `If that lasts, run: ${readLog}`)];
-  const problem = printable(`${ref}: not ready (${reason}): ${message}`);
-  if (state === "reconciling")
-    return [warning(problem, `Follow it: slipway kinds status ${printable(definition.spec.kind)} --watch`)];
-  const kind = printable(definition.spec.kind);
+  const { kind: short, group } = definition.spec;
+  const hasNamesake = all.some(({ spec }) => spec.kind === short && spec.group !== group);
+  const kind = printable(hasNamesake ? `${short}.${group}` : short);
+  const said = message.replace(/(?<=slipway kinds \w+ )\w+/g, (name) => (name === short ? kind : name));
+  const problem = printable(`${ref}: not ready (${reason}): ${said}`);
+  if (state === "reconciling") return [warning(problem, `Follow it: slipway kinds status ${kind} --watch`)];
+
   // Somebody chose to withdraw the revision, and the instances run the one before it.
   if (reason === "Withdrawn")
     return [warning(problem, `Apply a corrected module, or try the revision again: slipway kinds resume ${kind}`)];

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { whileControllerRuns } from "./await-controller.ts";
+import { isControllerRunning, whileControllerRuns } from "./await-controller.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -28,4 +28,16 @@ test.each([
     });
   await vi.advanceTimersByTimeAsync(seconds * 1000);
   expect(result).toBe(wanted);
+});
+
+test.each([
+  ["runs if it renews its Lease", () => Math.floor(Date.now() / 2_000) * 2_000, true],
+  ["does not run if its Lease stands still", () => 1_000, false],
+])("by a clock that is an hour ahead, a controller %s", async (_, renewedMs, wanted) => {
+  const get = async () => ({
+    spec: { holderIdentity: "a", leaseDurationSeconds: 15, renewTime: new Date(renewedMs()).toISOString() },
+  });
+  const answer = isControllerRunning({ get } as never, new Date(Date.now() + 3_600_000), new AbortController().signal);
+  await vi.advanceTimersByTimeAsync(6_000);
+  expect(await answer).toBe(wanted);
 });

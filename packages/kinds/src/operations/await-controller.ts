@@ -98,12 +98,22 @@ export async function whileControllerRuns<Result>(
   }
 }
 
-/** Whether a controller holds the Lease. For a user who may not read that, the answer is yes. */
-export function isControllerRunning(client: KubeClient, now: Date, signal: AbortSignal): Promise<boolean> {
-  return client.get({ ...leases, ...controllerLease }, { signal }).then(
-    (lease) => hasLeader(lease, now),
-    () => true,
-  );
+/**
+ * Whether a controller holds the Lease. One that seems to have expired is watched for a renewal, because this machine's clock may be
+ * ahead. For a user who may not read the Lease, the answer is yes.
+ */
+export async function isControllerRunning(client: KubeClient, now: Date, signal: AbortSignal): Promise<boolean> {
+  const pollMs = 500;
+  let firstRenewal: string | undefined;
+  for (let waitedMs = 0; ; waitedMs += pollMs) {
+    const lease = await client.get({ ...leases, ...controllerLease }, { signal }).catch(() => "unknown" as const);
+    if (lease === "unknown" || hasLeader(lease, now)) return true;
+    if (textAt(lease, "spec", "holderIdentity") === "") return false;
+    firstRenewal ??= textAt(lease, "spec", "renewTime");
+    if (textAt(lease, "spec", "renewTime") !== firstRenewal) return true;
+    if (waitedMs >= LOOK_MS) return false;
+    await pause(pollMs, signal);
+  }
 }
 
 /** Whether a controller holds the Lease. */

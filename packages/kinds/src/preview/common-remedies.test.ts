@@ -27,3 +27,16 @@ test("an instance with one StatefulSet gets the selector that another needs, if 
   const [blog, wiki] = [refusal("blog-db", "/*-db"), refusal("cache", "")];
   expect(shown({ shop: refusal("shop-db", ""), blog, wiki })).toEqual([refusal("shop-db", "/*-db"), blog, wiki]);
 });
+
+test.for(["{name}-web", "web-{name}", "{name}-{name}"])(
+  "an instance named web gets the others' line for %s",
+  (pattern) => {
+    const line = (claim: string) => `annotate("Deployment", { "slipway/unmount": "${claim}" });`;
+    const previews = [
+      { instance: "a/web", failure: { message: line("{name}-{name}") } },
+      { instance: "a/shop", failure: { message: line(pattern) } },
+    ];
+    const messages = withCommonRemedies(previews as never).map(({ failure }) => failure?.message);
+    expect(messages).toEqual([line(pattern), line(pattern)]);
+  },
+);

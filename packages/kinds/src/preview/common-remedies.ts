@@ -9,17 +9,28 @@ import type { InstancePreview } from "./instances/preview.ts";
 
 /** The most forms of a line that are combined. More come from generated names, and each instance then keeps its own line. */
 const maxForms = 4;
+/** So many different lines are tried on each instance, so that the time stays linear. */
+const maxCompared = 50;
 
 /** Gives the instances that are refused for the same cause the same lines of code, which suit all of them. */
 export function withCommonRemedies<Preview extends InstancePreview>(previews: readonly Preview[]): readonly Preview[] {
   const split = previews.map((preview) => ({ preview, ...splitRemedies(preview.failure?.message ?? "") }));
   const offered = new Set(split.flatMap(({ remedies }) => remedies.map(({ text }) => text)));
   const annotations = [...offered].filter((line) => line.startsWith("annotate("));
+  const ownLines = split.flatMap(({ preview, remedies }) =>
+    remedies.map(({ text }) => ({ text, name: parseInstanceKey(preview.instance).name })),
+  );
+  const widest = widestLineFinder(ownLines.filter(({ text }) => text.endsWith(";")));
   const refusals = split.map(({ preview, texts, remedies }) => {
     const { name, namespace } = parseInstanceKey(preview.instance);
     const message = texts.join("\n");
     const cause = message.replace(/[\w.-]+/g, (word) => (word.includes(name) || word === namespace ? "" : word));
-    return { preview, texts, cause, lines: remedies.map(({ text }) => narrowed(text, annotations, message, name)) };
+    return {
+      preview,
+      texts,
+      cause,
+      lines: remedies.map(({ text }) => narrowed(widest({ text, name }), annotations, message, name)),
+    };
   });
   const common = new Map(
     [...groupBy(refusals, ({ cause }) => cause)].map(([cause, some]) => [
@@ -31,6 +42,23 @@ export function withCommonRemedies<Preview extends InstancePreview>(previews: re
     const message = texts.map((text, index) => text + (common.get(cause)?.[index] ?? lines[index] ?? "")).join("");
     return preview.failure ? { ...preview, failure: { ...preview.failure, message } } : preview;
   });
+}
+
+/** A line of code, and the name of the instance that it was written for. */
+type OwnLine = { readonly text: string; readonly name: string };
+
+/**
+ * Returns a function that finds, among the lines that mean the same for an instance, the one that suits the most instances. The instance
+ * `web` alone cannot tell whether its child `web-web` is `{name}-web` or `{name}-{name}`.
+ */
+function widestLineFinder(lines: readonly OwnLine[]): (own: OwnLine) => string {
+  const suits = (line: string, { text, name }: OwnLine): boolean =>
+    line.replaceAll("{name}", name) === text.replaceAll("{name}", name);
+  const ranked = [...new Set(lines.map(({ text }) => text))]
+    .slice(0, maxCompared)
+    .map((line) => ({ line, count: lines.filter((own) => suits(line, own)).length }))
+    .sort((a, b) => b.count - a.count);
+  return (own) => ranked.find(({ line }) => suits(line, own))?.line ?? own.text;
 }
 
 /**

@@ -44,6 +44,11 @@ export class FailureError extends SlipwayError {
     this.failure = failure;
   }
 
+  /** The failure as a command prints it. */
+  format(): string {
+    return formatFailure(this.failure);
+  }
+
   static isFailureError(value: unknown): value is FailureError {
     return SlipwayError.isSlipwayError(value) && "failure" in value;
   }

@@ -39,6 +39,7 @@ export type RemedyName =
   | "TakeFields"
   | "LeaveFields"
   | "AllowEmpty"
+  | "NoPrune"
   | "PruneMore";
 
 /** Each `…` is filled with words of a command, or with code. */
@@ -77,6 +78,7 @@ export const remedyTable: Readonly<Record<RemedyName, { readonly form: string; r
   TakeFields: { form: "--on-conflict take", cost: "fields" },
   LeaveFields: { form: "--on-conflict give-up", cost: "nothing" },
   AllowEmpty: { form: "--allow-empty", cost: "a check" },
+  NoPrune: { form: "--no-prune", cost: "nothing" },
   PruneMore: { form: "--prune-limit 1", cost: "a check" },
 };
 

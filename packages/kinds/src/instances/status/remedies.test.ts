@@ -33,6 +33,10 @@ function paste(line: string | undefined, name: string, children: readonly Kubern
 test.each<[string, (name: string, v: number) => KubernetesObject[]]>([
   ["a claim", (name, v) => [set(fullName(name), "data", `${fullName(name)}-v${v}`), claim(`${fullName(name)}-v${v}`)]],
   ["a template named after the Helm release", (name, v) => [set(fullName(name), v === 1 ? fullName(name) : "data")]],
+  [
+    "a claim that has the name twice",
+    (name, v) => [set(name, "disk", `${name}-v${v}-${name}`), claim(`${name}-v${v}-${name}`)],
+  ],
   ["one of two sets", (name, v) => [set(name, v === 1 ? "disk" : "data"), set(`${name}-cache`, "data")]],
   ["a set with the Helm release at the end", (name, v) => [set(`v${v}-${name}`, "data")]],
 ])("the line that keeps %s for one instance does so for others", (_, render) => {

@@ -87,7 +87,7 @@ export function keptClaimOf(lost: Mount, next: Mount, { wanted, instance }: Rend
   // No pattern can repeat a hash, so each instance gets a line of its own.
   const isGenerated = [nameOf(workload), lost.claim.name].some((name) => generatedEnd.test(name));
   const general = (name: string): string =>
-    isGenerated ? name : shared ? replaceWords(name, shared, "*") : patternOf(name, instance);
+    isGenerated ? name : patternOf(shared ? replaceWords(name, shared, "*") : name, instance);
   return {
     workload: `${workload.kind}/${general(nameOf(workload))}`,
     volume: general(volume),
@@ -141,8 +141,10 @@ function hasWords(name: string, words: string): boolean {
   return `-${name}-`.includes(`-${words}-`);
 }
 
-function replaceWords(name: string, words: string, replacement: string): string {
-  return `-${name}-`.replace(`-${words}-`, `-${replacement}-`).slice(1, -1);
+/** A pattern has at most one `*`, but `{name}` wherever the name occurs. `withCommonRemedies` corrects a mere coincidence. */
+function replaceWords(name: string, words: string, replacement: "*" | "{name}"): string {
+  const replaced = `-${name}-`.replace(`-${words}-`, `-${replacement}-`).slice(1, -1);
+  return replacement === "*" || replaced === name ? replaced : replaceWords(replaced, words, replacement);
 }
 
 export function unmountCommand(mounts: readonly Mount[]): string {
