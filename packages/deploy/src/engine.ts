@@ -68,6 +68,7 @@ export {
 export { type ConditionHealth, judgeConditions } from "./readiness/condition-health.ts";
 export { hookRules } from "./readiness/hook-rules.ts";
 export { isEarlierDeadline, untilDeadlineCountsMs } from "./readiness/outcomes.ts";
+export { podsBelow } from "./readiness/pods-below.ts";
 export { awaitsConsumer, diagnose, findPodTrouble, podsOf, type Reader, readingOnce } from "./readiness/reasons.ts";
 export { hasLostReport } from "./readiness/status-history.ts";
 export {

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { cases, sweeps } from "./cases.ts";
 import { formatHistory, type History } from "./history.ts";
 import { play } from "./play.ts";
+import { returningCases, returningSweeps } from "./returning-cases.ts";
 import { knownReleaseFaults, verifiedCases } from "./verified-cases.ts";
 
 async function expectNoViolation(history: History): Promise<void> {
@@ -9,9 +10,9 @@ async function expectNoViolation(history: History): Promise<void> {
   expect([...violations.keys()], `\n${formatHistory(history)}\n${trace.join("\n")}\n`).toEqual([]);
 }
 
-test.for([...cases, ...verifiedCases])("%s", ([, history]) => expectNoViolation(history));
+test.for([...cases, ...verifiedCases, ...returningCases])("%s", ([, history]) => expectNoViolation(history));
 
-test.for(sweeps)("%s", async ([, histories]) => {
+test.for([...sweeps, ...returningSweeps])("%s", async ([, histories]) => {
   for (const history of histories) await expectNoViolation(history);
 });
 

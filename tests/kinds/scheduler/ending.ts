@@ -14,7 +14,9 @@ export function* endingOf(fleet: Fleet): Generator<Step> {
   for (const { key, trouble } of fleet.trees.values()) if (trouble) yield { do: "trouble", tree: key };
 
   // After an undo, a tenant's own failure or the loss of its only witness, a release may wait for a person. A new one does not.
-  const renewsAll = steps.some((each) => each.do === "undo" || each.do === "delete" || isOwnFailure(each));
+  const renewsAll =
+    fleet.history.returns !== undefined ||
+    steps.some((each) => each.do === "undo" || each.do === "delete" || isOwnFailure(each));
   const [present, codes] = [publishedCodes(fleet), {} as Codes];
   for (const kind of kinds)
     if (renewsAll || isFaulty(present[kind]) || (kind === "Shop" && isMismatched(present)))

@@ -2,6 +2,7 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { drawHistory } from "./draw-history.ts";
+import { drawReturningHistory } from "./draw-returning.ts";
 import { drawVerifiedHistory } from "./draw-verified.ts";
 import { formatHistory, type History } from "./history.ts";
 import type { Rule } from "./judge/rule.ts";
@@ -15,6 +16,7 @@ const firstSeed = Number(SLIPWAY_SEED || 1);
 const sorts = [
   { title: "without verifications", draw: drawHistory, count: countOf(300, 10_000) },
   { title: "with verifications", draw: drawVerifiedHistory, count: countOf(30, 300) },
+  { title: "with returnOnFailure", draw: drawReturningHistory, count: countOf(40, 600) },
 ];
 
 async function describeFailures(

@@ -51,6 +51,7 @@ export interface Command {
   readonly kind: KindName;
   readonly release?: boolean;
   readonly now?: boolean;
+  readonly skip?: readonly string[];
 }
 
 export type Step =
@@ -67,6 +68,8 @@ export type Step =
   | { readonly do: "newLeader"; readonly afterWrites: number; readonly downSeconds: number }
   | { readonly do: "wait"; readonly seconds: number }
   | { readonly do: "rest" }
+  /** Waits until a definition is stalled, or five minutes. */
+  | { readonly do: "awaitStop" }
   /** These trees are ready, and their members run these versions, inner ones first: `1 0 1`. */
   | { readonly do: "expect"; readonly versions: Readonly<Record<string, string>> };
 
@@ -83,6 +86,8 @@ export interface History {
   readonly staged?: readonly KindName[];
   readonly waitSeconds?: number;
   readonly minReadySeconds?: number;
+  /** Whether the kinds have `returnOnFailure`. With `in vain`, a defect that a verification has noticed outlasts its revision. */
+  readonly returns?: true | "in vain";
   /** Whether the publisher is one that writes no `slipway/release`. */
   readonly isUnannotated?: boolean;
   readonly timing?: Partial<Timing>;

@@ -38,6 +38,8 @@ export function tendJob(member: Member, occasion: Occasion): { verifications: Ve
       job.outcome === "has no result"
         ? { ...stored, postponed: { why: "its Job is gone", untilMs: nowMs + repeatMs } }
         : withVerificationResult(stored, request.when, { ...request.subject, failure, endMs: nowMs });
+    const hasDefect = Object.values(member.tree.codes).some((each) => defectOf(each, member.tree));
+    if (fleet.history.returns === "in vain" && job.outcome === "fails" && hasDefect) member.tree.trouble = "fails";
     fleet.endJob(member, job);
   }
   const untilMs = stored.postponed?.untilMs ?? 0;

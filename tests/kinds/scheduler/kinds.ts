@@ -33,6 +33,8 @@ export interface Code {
   readonly defect?: "fails" | "hangs" | "leaks";
   /** Whether the defect is in the option. */
   readonly needsOption?: boolean;
+  /** Whether the way back from it is not safe. */
+  readonly migrates?: boolean;
 }
 
 interface Spec {
@@ -46,7 +48,13 @@ export const definitionNameOf = (kind: KindName) => `${kind.toLowerCase()}s.${gr
 export function revisionOf(kind: KindName, { version, image, secret, protocol, flaw, ...rest }: Code): string {
   const { verifier, option, defect, needsOption } = rest;
   const traits = [image !== undefined && `i${image}`, secret && `s${secret}`, protocol && `p${protocol}`, flaw];
-  traits.push(verifier !== undefined && `v${verifier}`, option && `o${option}`, needsOption && "option", defect);
+  traits.push(
+    verifier !== undefined && `v${verifier}`,
+    option && `o${option}`,
+    needsOption && "option",
+    defect,
+    rest.migrates && "migrates",
+  );
   return [kind.toLowerCase(), version, ...traits.filter(Boolean)].join("-");
 }
 

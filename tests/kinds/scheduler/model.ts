@@ -62,6 +62,8 @@ export function newLeader(): Leader {
           nowMs,
           informedMs,
           findNamespace,
+          wayBackOf: ([{ kind, instance }]) =>
+            inputOf(kind.name).hasMigrated(instance.key) ? { why: "it has migrated" } : "safe",
           hasSeen: ({ kind, instance }) => inputOf(kind.name).hasSeen(instance.key),
         });
         const check = all.map(({ step }) => step).find((step) => step.do === "check");

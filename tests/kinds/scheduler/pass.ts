@@ -3,6 +3,7 @@ import { formatTime, jsonEquals } from "@slipway/objects";
 import { type ReconcileOutcome, reconciling, stalled } from "../../../packages/kinds/src/definition/outcome.ts";
 import { conditionsFor } from "../../../packages/kinds/src/instances/conditions.ts";
 import { waitedMsOf } from "../../../packages/kinds/src/instances/timing.ts";
+import { withMoveNoted } from "../../../packages/kinds/src/release/decide/revision-change.ts";
 import type { Fleet, Member } from "./fleet.ts";
 import { tendJob } from "./jobs.ts";
 import { deadlineSeconds, fails, group, type KindName, nested, podsOf, secretOf } from "./kinds.ts";
@@ -86,7 +87,10 @@ function report(
   const found = { ...before, ...fields, conditions: conditionsFor(object, outcome, now, isNew) };
   const change = leader.revisionChange(object, found, stored);
   const hasMoved = runs(object) !== undefined && runs(object) !== found.revision;
-  const noted = hasMoved && change?.tree ? { ...change, tree: { ...change.tree, movedAt: now } } : change;
+  const noted =
+    hasMoved && change
+      ? withMoveNoted(change, runs(object) ?? "", stored.definition, { startMs: fleet.clock.nowMs, now })
+      : change;
   const status = noted ? { ...found, revisionChange: JSON.parse(JSON.stringify(noted)) } : found;
   if (!jsonEquals(object.status, status)) fleet.storeInstance(tree, kind, { ...object, status });
 }

@@ -9,6 +9,7 @@ import { judgeDamage } from "./judge/damage.ts";
 import { judgeGates } from "./judge/gates.ts";
 import { judgeProgress } from "./judge/progress.ts";
 import { judgeProofs } from "./judge/proofs.ts";
+import { judgeReturns } from "./judge/returns.ts";
 import type { Fail, Judge, Rule } from "./judge/rule.ts";
 import { deadlineSeconds, firstCodes } from "./kinds.ts";
 import { publish, setHold } from "./publisher.ts";
@@ -86,7 +87,7 @@ class Play implements Verdict {
     for (const each of fleet.history.trees) order(fleet, each);
     await fleet.clock.pass(980_000);
     this.trace.length = 0;
-    this.#judges = [judgeDamage, judgeGates, judgeProgress, judgeCommits, judgeProofs].map((judge) =>
+    this.#judges = [judgeDamage, judgeGates, judgeProgress, judgeCommits, judgeProofs, judgeReturns].map((judge) =>
       judge(fleet, this.fail),
     );
     for (const each of [tracerOf(fleet), ...this.#judges]) fleet.watchers.add(each);
@@ -123,12 +124,23 @@ class Play implements Verdict {
         return fleet.clock.pass(step.seconds * 1000);
       case "rest":
         return this.#rest();
+      case "awaitStop":
+        return this.#untilStopped();
       case "expect":
         return this.#expect(step.versions);
       default:
         await this.#untilSeen();
         if (await runCommand(fleet, step)) for (const judge of this.#judges) judge.accepted?.(step);
     }
+  }
+
+  #untilStopped(): Promise<void> {
+    const { clock, definitions } = this.#fleet;
+    const endMs = clock.nowMs + 300_000;
+    return this.#until(
+      400,
+      () => clock.nowMs >= endMs || [...definitions.values()].some((each) => is("Stalled", each) && isSeen(each)),
+    );
   }
 
   #untilSeen(): Promise<void> {

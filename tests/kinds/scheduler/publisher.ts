@@ -67,7 +67,10 @@ function deliver(fleet: Fleet, kind: KindName, config: Code, release: string | u
   fleet.storeDefinition({ ...rest, metadata: { ...metadata, annotations, generation }, spec: { ...spec, config } });
 }
 
-function emptyDefinition(kind: KindName, { history: { staged, waitSeconds, minReadySeconds = 0 } }: Fleet): Live {
+function emptyDefinition(
+  kind: KindName,
+  { history: { staged, waitSeconds, minReadySeconds = 0, returns } }: Fleet,
+): Live {
   const stages = [
     { namespaceSelector: "tier=lab", ...(waitSeconds && { waitSeconds }) },
     { namespaceSelector: "tier=free" },
@@ -84,6 +87,7 @@ function emptyDefinition(kind: KindName, { history: { staged, waitSeconds, minRe
         progressDeadlineSeconds: deadlineSeconds,
         minReadySeconds,
         hold: [],
+        ...(returns && { returnOnFailure: true }),
         ...(staged?.includes(kind) && { stages }),
       },
     },

@@ -27,6 +27,8 @@ export interface KindInput extends StoredKind {
   };
   /** Whether an instance's last pass under this leader has seen its children and its sibling's Secret as they are. */
   hasSeen(key: string): boolean;
+  /** Whether a render of the way back would find a migration in the instance's tree. */
+  hasMigrated(key: string): boolean;
 }
 
 export type Namespaces = (name: string) => Pick<Live["metadata"], "labels" | "annotations">;

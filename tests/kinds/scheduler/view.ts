@@ -66,3 +66,13 @@ export function isUnderWay(fleet: Fleet): boolean {
     return !is("Ready", definition) || revisions.some((each) => each !== publishedOf(definition));
   });
 }
+
+/** The members that do not run the stable revisions of their kinds. */
+export function membersAhead(tree: Tree | undefined, fleet: Fleet): Member[] {
+  return [...(tree?.members.values() ?? [])].filter(
+    ({ kind, object }) => ![undefined, stableOf(fleet.definitionOf(kind))].includes(runs(object)),
+  );
+}
+
+export const hasMigrated = (tree: Tree | undefined, fleet: Fleet) =>
+  membersAhead(tree, fleet).some(({ kind }) => tree?.codes[kind]?.migrates);

@@ -124,6 +124,7 @@ export const kindsCommand: CliCommand = {
     addRolloutFlags(kinds.command("resume"))
       .description("Let a stopped, paused or withdrawn rollout go on.")
       .option("--skip <namespace/name>", "leave this instance on the code before; may be repeated", collect)
+      .option("--dry-run", "show what it costs to take the skipped instances back, and change nothing")
       .addHelpText("after", "\nExample:\n  slipway kinds resume WebApp --skip shop/legacy")
       .action((kind: string, flags: RolloutFlags) =>
         run(async () =>

@@ -2,8 +2,9 @@
 
 import { countInstances, printable } from "@slipway/kinds/operations";
 import { type ReleaseView, type TreeRow, treeVerdicts } from "@slipway/kinds/release";
+import { type Failure, formatFailure } from "@slipway/objects/facts";
 import { fitColumns } from "../output/fit-columns.ts";
-import { formatTerminations } from "../output/terminations.ts";
+import { formatTerminations, oncePerCause } from "../output/terminations.ts";
 import { alignColumns } from "../plan/print-plan.ts";
 import { formatHistory } from "./format-history.ts";
 import { listSome } from "./format-preview.ts";
@@ -13,9 +14,12 @@ import { type ExplainedFailure, shownCauses } from "./terminations.ts";
 const shown = { trees: 25, history: 20 } as const;
 
 export function formatRelease(view: ReleaseView, failures: readonly ExplainedFailure[]): string {
-  const { revisions, history } = view;
+  const { revisions, history, failure } = view;
+  // The stop has said why its instances fail.
+  const others = failure ? failures.filter(({ isHarm }) => !isHarm) : failures;
   const earlier = history.length - shown.history;
   const sections = [
+    failure ? formatStop({ ...failure, what: failure.what.replace(/^the/, "The") }, failures) : [],
     fitColumns(
       factsOf(view).map((row) => row.map(printable)),
       "wrap",
@@ -25,9 +29,9 @@ export function formatRelease(view: ReleaseView, failures: readonly ExplainedFai
       revisions.map(({ name, state, instances }) => [name, state, `${instances}`]),
     ),
     formatStages(view),
-    formatTrees(view.trees),
-    ...failures.slice(0, shownCauses).map((each) => formatFailure(each, failures)),
-    failures.length > shownCauses ? [`There are more causes (${failures.length - shownCauses}). ${seeAll}`] : [],
+    formatTrees(view.trees.map((each) => (failure && each.standing === "failed" ? { ...each, message: "" } : each))),
+    ...others.slice(0, shownCauses).map((each) => formatGroup(each, others)),
+    others.length > shownCauses ? [`There are more causes (${others.length - shownCauses}). ${seeAll}`] : [],
     formatHistory(history.slice(-shown.history)),
     earlier > 0 ? [`The history has earlier rows (${earlier}). ${seeAll}`] : [],
   ];
@@ -37,16 +41,36 @@ export function formatRelease(view: ReleaseView, failures: readonly ExplainedFai
     .join("\n");
 }
 
+/** The lines of a stop, with the last lines of the containers that have failed. */
+export function formatStop(failure: Failure, failures: readonly ExplainedFailure[]): readonly string[] {
+  const ended = failures
+    .flatMap(({ isHarm, terminations = [] }) => (isHarm ? terminations : []))
+    .filter(oncePerCause());
+  const logs = ended.map((each) => formatTerminations([each], "").join("\n"));
+  const affected = failure.affected?.map(printable);
+  return formatFailure({ ...failure, causes: [...failure.causes.map(printable), ...logs], affected }).split("\n");
+}
+
 const seeAll = "To see all of them, add -o yaml.";
 
-function factsOf({ kinds, phase, gate, message, next, isPaused, trees, others }: ReleaseView): readonly string[][] {
+function factsOf({
+  kinds,
+  phase,
+  gate,
+  message,
+  next,
+  isPaused,
+  trees,
+  others,
+  failure,
+}: ReleaseView): readonly string[][] {
   const advice = next && (next.command === undefined ? `${next.text}.` : `${next.text}: ${next.command}`);
   return [
     ["Release of:", kinds.map(({ kind }) => kind).join(", ")],
-    ["Phase:", message === "" ? phase : `${phase}: ${message}`],
-    ...(advice === undefined ? [] : [["Next:", advice]]),
-    ...(isPaused && gate !== "Paused" ? [["Paused:", "no wave begins until somebody resumes the rollout"]] : []),
-    ["Trees:", countTrees(trees) || "none"],
+    ["Phase:", message === "" || failure ? phase : `${phase}: ${message}`],
+    ...(advice === undefined || failure ? [] : [["Next:", advice]]),
+    ...(isPaused && gate !== "Paused" ? [["Paused:", "no wave begins until somebody resumes the release"]] : []),
+    ["Instances:", countTrees(trees) || "none"],
     ...others.map((each) => [
       "Linked:",
       `${each.kind} is ${each.phase}. To see its release: slipway kinds status ${each.kind}`,
@@ -73,10 +97,10 @@ function formatStages({ stages, gate }: ReleaseView): readonly string[] {
 function formatTrees(trees: readonly TreeRow[]): readonly string[] {
   if (trees.length === 0) return [];
   const columns: Readonly<Record<string, (tree: TreeRow) => string | undefined>> = {
-    TREE: ({ key }) => key,
+    INSTANCE: ({ key }) => key,
     KIND: ({ kind }) => kind,
     STAGE: ({ stage }) => stage?.toString(),
-    STANDING: ({ standing }) => standing,
+    STATE: ({ standing }) => standing,
     VERIFICATION: ({ verification }) => verification,
   };
   const [first, rest] = [trees.slice(0, shown.trees), trees.slice(shown.trees)];
@@ -85,11 +109,11 @@ function formatTrees(trees: readonly TreeRow[]): readonly string[] {
   const heading = [...used.map(([title]) => title), first.some(({ message }) => message !== "") ? "WHY" : ""];
   return [
     ...fitColumns([heading, ...rows], "cut"),
-    ...(rest.length === 0 ? [] : [`There are more trees: ${countTrees(rest)}. ${seeAll}`]),
+    ...(rest.length === 0 ? [] : [`There are more instances: ${countTrees(rest)}. ${seeAll}`]),
   ];
 }
 
-function formatFailure(group: ExplainedFailure, all: readonly ExplainedFailure[]): readonly string[] {
+function formatGroup(group: ExplainedFailure, all: readonly ExplainedFailure[]): readonly string[] {
   const { kind, reason, revision, isStalled, instances: keys } = group;
   // Groups that would otherwise have the same heading name their revision.
   const isAmbiguous = all.some((each) => each.kind === kind && each.reason === reason && each.revision !== revision);

@@ -32,10 +32,11 @@ import { formatProof, formatSchedule } from "./format-schedule.ts";
 import { readGains } from "./format-summary.ts";
 import { hideCode } from "./hide-code.ts";
 import { noteKindGroups } from "./kind-groups.ts";
-import { printingCounts, printingProgress, reportFailure } from "./progress.ts";
+import { printingCounts, printingProgress } from "./progress.ts";
 import { openRenderer } from "./renderer.ts";
+import { reportingStops } from "./report-stop.ts";
 import { type KindSection, type Subject, sectionOf } from "./subjects.ts";
-import { printTerminations, watchTerminations } from "./terminations.ts";
+import { watchTerminations } from "./terminations.ts";
 
 /** How long a kind is still looked at when the others have used up the time, in milliseconds. */
 const lastLookMs = 2_000;
@@ -193,6 +194,7 @@ export async function previewKinds(
       const deadlineMs = performance.now() + timeoutMs;
       const failures: JsonObject[] = [];
       const completed: string[] = [];
+      const reportStop = reportingStops(client, host);
       const publishedWith = released.map(({ metadata }) => metadata.name ?? "");
       for (const { definition, preview } of kinds) {
         const { name = "" } = definition.metadata;
@@ -224,8 +226,7 @@ export async function previewKinds(
           if (pending.at(-1)?.definition !== name) completed.push(name);
           continue;
         }
-        reportFailure(definition.spec.kind, message, host);
-        await printTerminations(name, client, host);
+        await reportStop({ name, kind, revision: preview.revision }, message);
         failures.push({ object: { ...refOf(definition) }, message });
       }
       return failures;

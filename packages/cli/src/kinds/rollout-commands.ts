@@ -3,6 +3,7 @@
 import { connect } from "@slipway/deploy/node";
 import {
   approveKind,
+  findSkipScope,
   findUndoScope,
   pauseKind,
   printable,
@@ -19,8 +20,8 @@ import { type ConnectionFlags, connectOptions } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
 import { listSome } from "./format-preview.ts";
 import { noteKindGroups } from "./kind-groups.ts";
-import { printingProgress, reportFailure } from "./progress.ts";
-import { printTerminations } from "./terminations.ts";
+import { printingProgress } from "./progress.ts";
+import { reportingStops } from "./report-stop.ts";
 import { printUndoPlan } from "./undo-plan.ts";
 import { readUserName } from "./user-name.ts";
 import { noteFailures } from "./verify-again.ts";
@@ -48,7 +49,7 @@ export async function runUndo(name: string, flags: RolloutFlags, host: CliHost):
     client,
     host,
   );
-  await printUndoPlan(scope, client, host, flags.dryRun ? undefined : Math.min(planLimitMs, flags.timeout * 1000));
+  await printUndoPlan(scope, client, host, planLimitOf(flags));
   if (scope.spared.length > 0) {
     const advice = `To undo all of it: ${remedy("Undo", `${scope.undone[0]?.spec.kind} --release`)}`;
     host.stderr.write(`warning: its release also has ${listSome(scope.spared)}, whose new code stays. ${advice}\n`);
@@ -74,6 +75,10 @@ export async function runResume(name: string, flags: RolloutFlags, host: CliHost
   await using client = await connect(connectOptions(flags, host));
   await noteKindGroups([name], client, host);
   const { skip = [] } = flags;
+  const scope = await findSkipScope(name, flags, { client, signal: host.interrupted });
+  if (scope !== undefined) await printUndoPlan(scope, client, host, planLimitOf(flags));
+  else if (flags.dryRun) host.stdout.write("No instance would go back to earlier code.\n");
+  if (flags.dryRun) return exitCodes.success;
   const changes = await resumeKind(name, flags, await asDecider(client, host));
   const without = skip.length === 0 ? "" : ` without ${listSome(skip)}`;
   for (const { kind, revision } of changes)
@@ -112,6 +117,10 @@ export async function runPause(
   return exitCodes.success;
 }
 
+function planLimitOf({ dryRun, timeout }: RolloutFlags): number | undefined {
+  return dryRun ? undefined : Math.min(planLimitMs, timeout * 1000);
+}
+
 async function asDecider(client: KubeClient, host: CliHost): Promise<Omit<WaitOptions, "timeoutMs">> {
   return { ...printingProgress(client, host), user: await readUserName(client, host) };
 }
@@ -124,11 +133,12 @@ async function follow(
 ): Promise<ExitCode> {
   const deadlineMs = performance.now() + timeout * 1000;
   let exitCode: ExitCode = exitCodes.success;
+  const reportStop = reportingStops(client, host);
   for (const change of wait ? changes : []) {
     const failure = await change.follow(deadlineMs - performance.now());
     if (failure === undefined) continue;
-    exitCode = reportFailure(change.kind, failure, host);
-    await printTerminations(change.name, client, host);
+    exitCode = exitCodes.failure;
+    await reportStop(change, failure);
   }
   return exitCode;
 }

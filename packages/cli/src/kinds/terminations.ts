@@ -4,7 +4,13 @@ import type { Termination } from "@slipway/deploy";
 import { readingOnce } from "@slipway/deploy/engine";
 import { readTerminations } from "@slipway/deploy/internal";
 import { kindDefinitionKind } from "@slipway/kinds/definitions";
-import { declaredHooksOf, type KindStatus, readFailedVerifications, readKind } from "@slipway/kinds/operations";
+import {
+  declaredHooksOf,
+  type KindStatus,
+  readFailedVerificationJobs,
+  readFailedVerifications,
+  readKind,
+} from "@slipway/kinds/operations";
 import type { ReleaseView } from "@slipway/kinds/release";
 import { conditionOf, type KubeClient, type KubernetesObject, textsAt } from "@slipway/objects";
 import { abortScope, pause } from "@slipway/objects/cluster";
@@ -14,7 +20,7 @@ import { formatTerminations, oncePerCause } from "../output/terminations.ts";
 
 type Failure = KindStatus["failures"][number] & { readonly terminations?: readonly Termination[] };
 
-export type ExplainedFailure = Failure & { readonly kind: string };
+export type ExplainedFailure = Failure & { readonly kind: string; readonly isHarm?: boolean | undefined };
 
 interface ExplainedStatus extends KindStatus {
   readonly failures: readonly Failure[];
@@ -118,13 +124,41 @@ export async function readExplainedKind(
   };
 }
 
+/** A verification that has made its instance return keeps its failed Job, although the earlier code may not have that. */
+async function readFailedBeforeReturn(
+  trees: ReleaseView["trees"],
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<readonly ExplainedFailure[]> {
+  const harms = trees
+    .flatMap(({ kind, harm }) => (harm?.verification ? { ...harm, title: kind } : []))
+    .slice(0, sampled);
+  const failures = harms.map(async ({ title, ...harm }) => {
+    const jobs = await readFailedVerificationJobs(harm, client, signal).catch(() => []);
+    const terminations = await readTerminations(jobs, client, { signal });
+    const { key, message } = harm;
+    return {
+      kind: title,
+      reason: "VerificationFailed",
+      isStalled: true,
+      message,
+      instances: [key],
+      next: "",
+      terminations,
+    };
+  });
+  return Promise.all(failures);
+}
+
 export async function explainFailures(
-  { phase, lead, failures }: ReleaseView,
+  { phase, lead, failure, failures, trees }: ReleaseView,
   client: KubeClient,
   signal: AbortSignal,
 ): Promise<readonly ExplainedFailure[]> {
   const unverified = phase === "Stopped" ? await readUnverified(lead.definition, client, signal) : [];
-  return [...unverified, ...(await withTerminations(failures, ({ definition }) => definition, client, signal))];
+  const returned = failure ? await readFailedBeforeReturn(trees, client, signal) : [];
+  const harms = [...unverified, ...returned].map((each) => ({ ...each, isHarm: true }));
+  return [...harms, ...(await withTerminations(failures, ({ definition }) => definition, client, signal))];
 }
 
 function print(terminations: readonly Termination[], { stderr }: CliHost): void {

@@ -46,7 +46,11 @@ export async function printUndoPlan(scope: Scope, client: KubeClient, host: CliH
   if (gap !== undefined) host.stderr.write(`warning: this plan is incomplete: ${printable(gap)}\n`);
 }
 
-function formatPlan({ undone }: Scope, plans: ReadonlyMap<string, KindPlan>, { hasColors, server }: CliHost): string {
+function formatPlan(
+  { undone, skipped }: Scope,
+  plans: ReadonlyMap<string, KindPlan>,
+  { hasColors, server }: CliHost,
+): string {
   const subjects = [...plans].map(
     ([kind, { instances }]): Subject => ({
       title: `the undo of ${kind}`,
@@ -63,7 +67,7 @@ function formatPlan({ undone }: Scope, plans: ReadonlyMap<string, KindPlan>, { h
     ),
   ]);
   return [
-    `Plan to undo ${undone.map((each) => `revision ${textAt(each, "status", "revision")} of ${each.spec.kind}`).join(", ")}`,
+    `Plan to undo ${undone.map((each) => `revision ${textAt(each, "status", "revision")} of ${each.spec.kind}`).join(", ")}${skipped ? ` for ${printable(listSome(skipped))}` : ""}`,
     ...[...summariesOf(parts), ...detailsOf(parts, { hasColors, now: server.now() })].map(({ text }) => text),
     "",
     "Not taken back",

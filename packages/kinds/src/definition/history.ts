@@ -31,7 +31,16 @@ export type HistoryStamp = {
 };
 
 export type HistoryEntry = HistoryStamp & {
-  readonly event: "published" | "approved" | "paused" | "stopped" | "resumed" | "undone" | "completed";
+  readonly event:
+    | "published"
+    | "approved"
+    | "paused"
+    | "stopped"
+    | "returned"
+    | "recovered"
+    | "resumed"
+    | "undone"
+    | "completed";
   /** The revisions that the event is about. For an approval, they may be those of nested kinds. */
   readonly revisions: readonly string[];
   readonly message?: string | undefined;

@@ -48,6 +48,10 @@ export type ReleaseRecord = {
   readonly turn?: Turn | undefined;
   /** The trees that have got the revision because another release had broken them. */
   readonly mends?: readonly PossibleFix[] | undefined;
+  /** The trees that the release has broken under `returnOnFailure`. Each of its kinds has the whole list, and a new revision inherits it. */
+  readonly returns?: readonly TreeReturn[] | undefined;
+  /** This kind's instances in the trees that are returning. They take the stable revision. */
+  readonly returning?: readonly string[] | undefined;
   /** The instances in the trees that any kind of the release has skipped. */
   readonly skipped?: readonly string[] | undefined;
   /**
@@ -80,4 +84,40 @@ type PossibleFix = {
   readonly root: string;
   /** The kind whose revision has broken the tree. */
   readonly kind: string;
+};
+
+/** What has become of a tree that a release has broken. */
+export type TreeReturn = {
+  /** The kind and the key of the tree's root. */
+  readonly kind: string;
+  readonly key: string;
+  /** A tree is `returning` until it is known whether the stable revisions help. It `stays` if the way back is not safe. */
+  readonly state: "returning" | "recovered" | "unrecovered" | "stays";
+  /** When the entry last changed, in milliseconds since 1970. Of two copies, the later one counts. */
+  readonly sinceMs: number;
+  /** Whether the tree has ever returned. It then has to pass before any other moves. */
+  readonly hasReturned?: boolean | undefined;
+  /** What had failed. The instances no longer say so once they have returned. */
+  readonly harm: Harm;
+  /** The ids of the verifications that passed before the move, and so have to pass again. */
+  readonly verifications: readonly string[];
+  readonly hindrance?: Hindrance | undefined;
+};
+
+/** One failure in a tree. */
+export type Harm = {
+  /** The kind and the key of the instance that has failed. */
+  readonly kind: string;
+  readonly key: string;
+  /** The name of the verification that has failed, if the instance is ready. */
+  readonly verification?: string | undefined;
+  readonly message: string;
+};
+
+/** Why a tree does not return. */
+export type Hindrance = {
+  /** Continues "It stays, because". */
+  readonly why: string;
+  /** When to judge again, in milliseconds since 1970. @default never, because the traces of a migration may vanish */
+  readonly untilMs?: number | undefined;
 };

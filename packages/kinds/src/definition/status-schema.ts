@@ -43,6 +43,7 @@ export const controllerStatusFields: Readonly<Record<string, JsonObject>> = {
       charts: text,
       findings: open,
       actions: open,
+      failingPod: open,
     },
   },
 };
@@ -51,7 +52,7 @@ export const controllerStatusFields: Readonly<Record<string, JsonObject>> = {
 export const revisionChangeSchema: JsonObject = {
   type: "object",
   description: "What the last change of revision has done to this instance.",
-  properties: { state: text, stable: text, rollout: text, replicasPath: text, specHash: text, tree: open },
+  properties: { state: text, stable: text, rollout: text, replicasPath: text, specHash: text, move: open, tree: open },
 };
 
 /** Puts Ready before a kind's own columns, and Age after them. */

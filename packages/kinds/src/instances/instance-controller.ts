@@ -52,7 +52,6 @@ export interface InstanceControllerOptions extends RunningKindOptions {
 interface LoadedPass extends Omit<InstancePass, "objects"> {
   /** The instance's objects. They are unpacked only if the pass is not skipped. */
   readonly packed: readonly KubernetesObject[];
-  readonly startMs: number;
   /** The failure of the kind's watches when the pass began. */
   readonly watchFailure: string | undefined;
 }
@@ -195,6 +194,7 @@ export class InstanceController implements AsyncDisposable {
       withdrawn,
       rollout?.skipped,
       rollout?.release?.skipped,
+      rollout?.release?.returning,
       [...revisions.keys()],
     ]);
     const concernsAll = settings !== this.#settings;

@@ -39,6 +39,8 @@ export interface InstancePass {
   readonly objects: Map<string | undefined, KubernetesObject>;
   /** How long the instance has waited for its children with this spec and this revision, in milliseconds. */
   readonly waitedMs: number;
+  /** When the pass began, in milliseconds since 1970. */
+  readonly startMs: number;
   readonly wasFree: WasNameFree | undefined;
   readonly reader: () => Reader;
   /** How many requests the pass may have under way at once. */

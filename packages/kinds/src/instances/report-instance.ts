@@ -14,7 +14,7 @@ import { storesFindings } from "../definition/instance-crd.ts";
 import { stalled } from "../definition/outcome.ts";
 import { controllerStatusFields } from "../definition/status-schema.ts";
 import { restoredRecordOf } from "../record/instance-record.ts";
-import { revisionChangeAfter } from "../release/decide/revision-change.ts";
+import { revisionChangeAfter, withMoveNoted } from "../release/decide/revision-change.ts";
 import { conditionsFor, isObjectTooLarge, writeStatus } from "./conditions.ts";
 import { withProtectedCondition } from "./deletion/protection.ts";
 import type { InstancePass } from "./instance-pass.ts";
@@ -59,8 +59,10 @@ export async function reportInstance(
   const { definition } = kind.state;
   const isAuthors = "revisionChange" in objectAt(definition.spec.schema.status, "properties");
   const change = isAuthors ? undefined : revisionChangeAfter(instance, found, definition, pass.treeOf);
-  const hasMoved = !["", found.revision].includes(textAt(instance, "status", "revision"));
-  const revisionChange = hasMoved && change?.tree ? { ...change, tree: { ...change.tree, movedAt: now } } : change;
+  const from = textAt(instance, "status", "revision");
+  const hasMoved = !["", found.revision].includes(from);
+  const revisionChange =
+    hasMoved && change ? withMoveNoted(change, from, definition, { startMs: pass.startMs, now }) : change;
   const status = { ...found, ...(revisionChange && { revisionChange }) };
   // The record is written first, so that a backup has it. A restored one is needed until the instance has been ready.
   const restored = restoredRecordOf(instance);
@@ -81,7 +83,7 @@ export async function reportInstance(
     await saveBackupRecord(written, status, kind);
   if (written === noted) return instance;
   if (hasMoved) {
-    const moved = `Took revision ${found.revision} in place of ${textAt(instance, "status", "revision")}`;
+    const moved = `Took revision ${found.revision} in place of ${from}`;
     await kind.recordEvent(written, "Normal", "RevisionChanged", moved);
   }
   const [before, after] = [instance, written].map((each) => conditionOf(each, "Stalled"));

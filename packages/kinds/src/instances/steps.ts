@@ -16,6 +16,7 @@ import { growVolumes } from "./apply/grow-volumes.ts";
 import { recordChildren } from "./apply/record-children.ts";
 import { tendWorkloads } from "./apply/tend-workloads.ts";
 import { noteUnmanagedFields } from "./apply/unmanaged-fields.ts";
+import { watchFailingPod } from "./apply/watch-failing-pod.ts";
 import { writeChildren } from "./apply/write-children.ts";
 import { withListedData } from "./consequences/find-data.ts";
 import type { PassContext } from "./context.ts";
@@ -78,7 +79,9 @@ export async function runPassSteps(context: PassContext): Promise<PassStepResult
   const volumes = await growVolumes(judged);
   const ran = ranFirst ?? (await advanceHooks());
   const actions = await runActions(judged, jobSlotForActions(hooks, judged), hooks?.runner.state === "busy");
+  const { failingPod, findings: watching } = await watchFailingPod(judged);
   const findings = [
+    watching,
     [skipped, workloads.findings, findUnreadyChild(judged), wanted.findings, values, volumes, ran, actions.findings],
     findRefusal(judged, children),
     findRenderGaps(context),
@@ -95,7 +98,7 @@ export async function runPassSteps(context: PassContext): Promise<PassStepResult
   ].flat(2);
   const record = {
     children: [...withListedData([...children.values()], context), ...findUnreachableChildren(context)],
-    reconciled: { ...reconciledAfter(context), ...(store && { hooks: store.text }) },
+    reconciled: { ...reconciledAfter(context), ...(store && { hooks: store.text }), ...(failingPod && { failingPod }) },
   };
   return { findings, done: { ...judged, record, actions: actions.report } };
 }
@@ -113,7 +116,7 @@ function findRefusal({ problems, plan, context }: JudgedChildren, children: Chil
 
 /** The `status.reconciled` after a pass. Children that were made in part by another revision are of none. */
 function reconciledAfter({ parent: { object: instance }, revision, rendered }: PassContext): JsonObject {
-  const { otherInput: _, ...before } = objectAt(instance, "status", "reconciled");
+  const { otherInput: _, failingPod: __, ...before } = objectAt(instance, "status", "reconciled");
   if (!listsAllChildren(rendered)) return before.revision === revision.name ? before : { ...before, revision: "" };
   const otherInput = digestOfNonListInput(instance, revision, rendered.reads);
   const digests = { ...(otherInput && { otherInput }), ...(rendered.charts && { charts: rendered.charts.digests }) };

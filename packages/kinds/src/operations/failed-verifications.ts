@@ -1,5 +1,9 @@
-import type { KubeClient, ObjectRef } from "@slipway/objects";
-import { parseInstanceKey } from "../definition/names.ts";
+import type { KubeClient, KubernetesObject, ObjectRef } from "@slipway/objects";
+import { isCompleteJob } from "@slipway/objects/facts";
+import { instanceLabel, parseInstanceKey } from "../definition/names.ts";
+import type { Harm } from "../definition/release-record.ts";
+import { isOfVerification } from "../record/hook-run.ts";
+import { instanceIdOf } from "../record/parent.ts";
 import { resultAfterMove, verificationsIn } from "../release/decide/verification-results.ts";
 import { isUnproven } from "../release/stored/revisions.ts";
 import { findRelease } from "./find-definition.ts";
@@ -36,4 +40,20 @@ export async function readFailedVerifications(
         ? []
         : { instance, name, message: after.failure, hadFailedBefore: before?.failure !== undefined };
     });
+}
+
+/** The Jobs of an instance's verifications that have failed, whichever revision has made them. */
+export async function readFailedVerificationJobs(
+  { kind, key }: Harm,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<readonly KubernetesObject[]> {
+  const place = parseInstanceKey(key);
+  const selection = {
+    namespace: place.namespace || undefined,
+    labelSelector: `${instanceLabel}=${instanceIdOf(place, kind)}`,
+    signal,
+  };
+  const { items } = await client.list({ group: "batch", version: "v1", kind: "Job" }, selection);
+  return items.filter((job) => isOfVerification(job) && !isCompleteJob(job));
 }

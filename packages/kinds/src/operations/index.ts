@@ -19,7 +19,11 @@ export { asControllerAccount } from "./controller-account.ts";
 export { describeDataHolders, describeDeletedData } from "./data-holders.ts";
 export { isKindDefinition, printable } from "./definitions.ts";
 export { prepareKindDeletion } from "./delete-kinds.ts";
-export { type FailedVerification, readFailedVerifications } from "./failed-verifications.ts";
+export {
+  type FailedVerification,
+  readFailedVerificationJobs,
+  readFailedVerifications,
+} from "./failed-verifications.ts";
 export { findDefinition, findRelease } from "./find-definition.ts";
 export { prepareReturn } from "./follow-return.ts";
 export { followRollout } from "./follow-rollout.ts";
@@ -28,7 +32,14 @@ export { readRelease } from "./read-release.ts";
 export { recordPublication } from "./record-publication.ts";
 export { setUpController } from "./set-up-controller.ts";
 export { explainUnattendedInstance, findUnpublishedKinds } from "./unattended-instances.ts";
-export { findUndoCommands, findUndoScope, type RolloutChange, resumeKind, undoKind } from "./undo-and-resume.ts";
+export {
+  findSkipScope,
+  findUndoCommands,
+  findUndoScope,
+  type RolloutChange,
+  resumeKind,
+  undoKind,
+} from "./undo-and-resume.ts";
 export { unprotectAccounts } from "./unprotect-accounts.ts";
 export { watchUntil } from "./watch-until.ts";
 export { describeSettingChanges, findSharedReads } from "./without-waves.ts";

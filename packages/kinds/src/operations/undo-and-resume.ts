@@ -8,6 +8,7 @@ import { listSome } from "../definition/names.ts";
 import { releaseOf } from "../release/decide/grouping.ts";
 import { canUndo, hasEarlierRevision, withdrawnAfterUndo } from "../release/decide/return.ts";
 import { rolloutInstanceOf } from "../release/stored/instance.ts";
+import { isUnderWay } from "../release/stored/kind.ts";
 import { kindsLinkedWith, nameOfDefinition } from "../release/stored/links.ts";
 import { stateOf } from "../release/stored/report.ts";
 import { isHaltedBy, resumableRollout } from "../release/stored/resume.ts";
@@ -59,6 +60,8 @@ export async function undoKind(
 export interface UndoScope extends Pick<Undo, "spared"> {
   readonly undone: readonly KindDefinition[];
   readonly linked: readonly KindDefinition[];
+  /** For `resume --skip`: the keys of the only instances that go back, with their trees. */
+  readonly skipped?: readonly string[] | undefined;
 }
 
 /**
@@ -197,6 +200,26 @@ export async function resumeKind(
     revision: revisionNameOf(each),
     follow: (timeoutMs) => followRollout(each, { ...options, timeoutMs, revision: revisionNameOf(each) }),
   }));
+}
+
+/**
+ * What `resume --skip` takes back. It is `undefined` if the skipped trees have no new code.
+ * @throws {SlipwayError} `USAGE` if there is no such instance.
+ */
+export async function findSkipScope(
+  name: string,
+  { skip = [], ...scope }: CommandScope & { readonly skip?: readonly string[] | undefined },
+  { client, signal }: Pick<WaitOptions, "client" | "signal">,
+): Promise<UndoScope | undefined> {
+  if (skip.length === 0) return undefined;
+  const { definition, linked, release } = await findRelease(name, scope, client, signal);
+  await assignSkips(skip, scope.release ? linked : release, { client, signal });
+  const members = (await readMembers(linked, client, signal))
+    .filter(({ instance }) => skip.includes(instance.key))
+    .flatMap(({ tree }) => tree);
+  const ahead = members.filter(({ kind, instance }) => isUnderWay(kind) && instance.revision === kind.latest);
+  const undone = releaseOf(definition, linked).filter((each) => ahead.some(({ kind }) => kind.definition === each));
+  return undone.length === 0 ? undefined : { undone, linked, spared: [], skipped: skip };
 }
 
 /** By kind, the instances in the trees that `skip` names. Instances of one tree often share a name, and the outermost one is meant. */

@@ -9,6 +9,7 @@ import { readMembers } from "../operations/read-linked.ts";
 import { readRevision } from "../operations/read-revisions.ts";
 import type { UndoScope } from "../operations/undo-and-resume.ts";
 import { withdrawnAfterUndo } from "../release/decide/return.ts";
+import type { Tree } from "../release/decide/trees.ts";
 import { isDown, type Member } from "../release/decide/trees.ts";
 import { nameOfDefinition } from "../release/stored/links.ts";
 import { lastCompletedRevision } from "../release/stored/revisions.ts";
@@ -39,7 +40,7 @@ interface Access {
  * @throws if a right is missing, or a request fails
  */
 export async function previewUndo(
-  { undone, linked }: UndoScope,
+  { undone, linked, skipped }: UndoScope,
   access: Access,
   listener: UndoListener,
 ): Promise<void> {
@@ -63,12 +64,14 @@ export async function previewUndo(
     return client.get({ group, version, kind, ...parseInstanceKey(instance.key) }, { signal });
   };
   const reader = readingOnce(client);
-  await mapBounded([...new Set(members.filter(returns).map(({ tree }) => tree))], 8, async (tree) => {
+  const isMeant = (tree: Tree): boolean =>
+    skipped === undefined || tree.some(({ instance }) => skipped.includes(instance.key));
+  await mapBounded([...new Set(members.filter(returns).map(({ tree }) => tree))].filter(isMeant), 8, async (tree) => {
     const returning = (await mapBounded(tree.filter(returns), 8, read)).filter((each) => each !== undefined);
     const previews = await previewReturn(returning, kinds.find, reader);
     const unknown = previews.find(({ fault }) => fault === "authorization" || fault === "outage");
     if (unknown !== undefined) throw new Error(unknown.failure?.message);
-    const stays = !tree.some(isDown) && previews.some(stalls);
+    const stays = skipped === undefined && !tree.some(isDown) && previews.some(stalls);
     const [root] = tree;
     if (stays) listener.onLasting(root.kind.definition.spec.kind, stalledTree, root.instance.key);
     const shown = await previewsForReader(stays ? previews.filter(stalls) : previews, { ...access, client, reader });

@@ -31,6 +31,8 @@ export interface RevisionChange extends JsonObject {
   readonly replicasPath?: string | undefined;
   /** A hash of the rest of the spec, which tells scaling from an edit. */
   readonly specHash?: string | undefined;
+  /** When the change began, in milliseconds since 1970, and whether it led away from the stable revision. */
+  readonly move?: { readonly atMs: number; readonly leftStable: boolean } | undefined;
   readonly tree?: TreeNote | undefined;
 }
 
@@ -65,7 +67,8 @@ export function revisionChangeOf(instance: KubernetesObject): RevisionChange | u
   const stored = objectAt(instance, "status", "revisionChange");
   const change = stored.state === undefined ? undefined : (stored as RevisionChange); // only the controller writes it
   if (!isEdited || ready.status === "False" || isOnlyScaled(instance, change)) return change;
-  return change?.tree ? { state: "Edited", rollout: change.rollout, tree: change.tree } : { state: "Edited" };
+  const edited = { state: "Edited", ...(change?.move && { move: change.move }) } as const;
+  return change?.tree ? { ...edited, rollout: change.rollout, tree: change.tree } : edited;
 }
 
 export function specHashOf(instance: KubernetesObject, replicasPath: string): string {

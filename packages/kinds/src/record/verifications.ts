@@ -107,3 +107,8 @@ export function withVerificationResult(
   const stands = after?.revisions === result.revisions && (after.failure === undefined || result.failure !== undefined);
   return { name, form, before: result, after: stands ? after : undefined };
 }
+
+/** Whether a request or a result is about a tree that has just returned to the stable revisions, and so has no move ahead. */
+export function isAfterReturn(subject: VerifiedTreeState | undefined): boolean {
+  return subject?.target?.length === 0;
+}

@@ -3,7 +3,9 @@
 import { definitionStatusOf, type RolloutStatus } from "../definition/definition-status.ts";
 import type { ReconcileOutcome } from "../definition/outcome.ts";
 import { nextReleaseState } from "./decide/next-state.ts";
+import { returnLookMs } from "./decide/recovery.ts";
 import type { ScheduledRelease } from "./decide/schedule.ts";
+import { returnsOnFailure } from "./decide/settings.ts";
 import type { Kind } from "./stored/kind.ts";
 import { formatReleaseState } from "./stored/release-state.ts";
 import { releaseReportOf } from "./view/report.ts";
@@ -35,7 +37,7 @@ export function statusWritesOf(all: readonly ScheduledRelease[]): readonly KindS
         const { gate } = report;
         const untilMs = (step.do === "wait" && step.untilMs) || Date.parse(gate?.until ?? "") || Infinity;
         const mostMs = gate === undefined ? Infinity : gate.reason === "Settling" ? lookMs.settling : lookMs.gate;
-        const delayMs = Math.min(untilMs - release.snapshot.nowMs, mostMs);
+        const delayMs = Math.min(untilMs - release.snapshot.nowMs, mostMs, delayForReturns(scheduled));
         const isStable = !kind.isWithdrawn && (step.do === "complete" || !release.activeKinds.includes(kind));
         return {
           kind,
@@ -62,4 +64,15 @@ function placeOf({ kind, status, scheduled: { step } }: KindStatusWrite): number
   if (stored.release?.mends !== undefined && status.stopped === undefined) return 3; // its fix is why the others lose their approvals
   if (losesApprovals || (status.stopped !== undefined && stored.stopped === undefined)) return 0;
   return step.do === "move" && step.turn.moved.includes(kind.name) ? 1 : 2; // a wave moves while the others are written
+}
+
+/** Nothing is written when the minute of a failing pod or the `minReadySeconds` of a return end, so the scheduler has to look. */
+function delayForReturns({ returns, unrendered, release }: ScheduledRelease): number {
+  const entries = [...returns.values()];
+  if (unrendered.length > 0 || entries.some(({ state }) => state === "returning")) return returnLookMs;
+  const isInDoubt = entries.some(({ state, hindrance }) => state === "unrecovered" || hindrance?.untilMs);
+  const isFailing = [...release.wave].some(({ tree }) =>
+    tree.some((each) => each.instance.failingPod?.isOverdue && returnsOnFailure(each)),
+  );
+  return isInDoubt || isFailing ? 5 * returnLookMs : Infinity;
 }

@@ -33,6 +33,8 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
   let hasLostTree = false;
   /** The trees that a revision under way has broken. */
   const victims = new Set<Tree>();
+  /** The trees that somebody has skipped since all kinds last got new code. */
+  const skipped = new Set<string>();
   let wasPaused = false;
 
   const trees = () => [...fleet.trees.values()];
@@ -106,7 +108,8 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
     // reference/stages.md: "lets no further wave begin, also of later revisions, until `kinds resume` or `kinds undo`"
     if (wasPaused && tied.some((each) => gateOf(fleet.definitionOf(each)) === "Paused")) return;
     const active = fleet.membersOf(kind).flatMap(({ tree }) => (isLeftOut(tree, fleet) ? [] : tree));
-    const behind = active.filter((tree) => lags(kind, tree));
+    // reference/instances.md: "`resume --skip` returns an instance to the stable revision"
+    const behind = active.filter((tree) => lags(kind, tree) && !skipped.has(tree.key));
     const down = behind.filter((tree) => victims.has(tree) || failsThrough(kind, tree));
     const said = `${kind} says ${says(fleet.definitionOf(kind))}`;
     // reference/instances.md: "and is neither withdrawn, paused nor stopped"
@@ -128,12 +131,13 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
         changed.add(kind);
         if (isBad(kind, codes)) spoiled.add(kind);
       }
-      if (news.length === kinds.length) halted.clear();
+      if (news.length === kinds.length) for (const each of [halted, skipped]) each.clear();
       // reference/instances.md: "Publishing a withdrawn revision again does not bring it back"
       for (const kind of news)
         if (withdrawnOf(fleet.definitionOf(kind)).includes(revisionOf(kind, codes[kind] as Code))) halt(kind);
     },
-    accepted({ do: verb, kind }) {
+    accepted({ do: verb, kind, skip = [] }) {
+      for (const key of skip) skipped.add(key);
       wasPaused ||= verb === "pause";
       // reference/instances.md: "they keep the revision, and may stay down"
       if (verb === "resume") victims.clear();

@@ -3,7 +3,8 @@ import type { JsonObject } from "@slipway/objects";
 import { type DefinitionStatus, definitionStatusOf, isLatestWithdrawn } from "../../definition/definition-status.ts";
 import { formatHistory, type HistoryEntry, historyEntriesOf, newHistoryEntry } from "../../definition/history.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
-import { countInstances } from "../../definition/names.ts";
+import { countInstances, listSome } from "../../definition/names.ts";
+import type { TreeReturn } from "../../definition/release-record.ts";
 import { rolloutRecordOf } from "../../definition/rollout-record.ts";
 
 /** The history that belongs into `next`, which is about to replace the status of `stored`. Only what changes with it gets an entry. */
@@ -26,6 +27,9 @@ export function nextKindHistory(stored: KindDefinition, next: DefinitionStatus, 
   if (stopOf(next) !== undefined && (isNew || stopOf(before) !== stopOf(next)))
     add("stopped", rollout?.stopped?.message);
 
+  const [returned, recovered] = [enteringState("returning", before, next), enteringState("recovered", before, next)];
+  if (returned !== "") add("returned", `back to the stable revision: ${returned}`);
+  if (recovered !== "") add("recovered", `works again: ${recovered}`);
   const left = instances - updatedInstances;
   if (isComplete(next) && (isNew || !isComplete(before)))
     add("completed", left > 0 ? `without ${countInstances(left)}` : "");
@@ -41,4 +45,14 @@ function stopOf({ revision, rollout }: DefinitionStatus): string | undefined {
 /** Whether the latest revision's rollout is complete. For a stable revision that is published again, its instances must have returned. */
 function isComplete({ revision = "", completedRevisions = [], rollout }: DefinitionStatus): boolean {
   return completedRevisions.at(-1) === revision && rollout?.revision === revision && rollout.isReturn !== true;
+}
+
+/** Names the trees whose returns reach a state with `next`. A kind that joins a release only copies what has happened before. */
+function enteringState(state: TreeReturn["state"], before: DefinitionStatus, next: DefinitionStatus): string {
+  const [earlier = [], present = []] = [before, next].map(({ rollout }) => rollout?.release?.returns);
+  const isNew = ({ kind, key }: TreeReturn): boolean => {
+    const known = earlier.find((each) => each.kind === kind && each.key === key);
+    return known === undefined ? state === "returning" : known.state !== state;
+  };
+  return listSome(present.flatMap((each) => (each.state === state && isNew(each) ? each.key : [])));
 }

@@ -4,6 +4,8 @@ import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import type { FindNestedKind } from "../../preview/instances/preview.ts";
 import { upcomingRevisionOf } from "../../preview/upcoming-revision.ts";
+import { idOfTreeState } from "../../record/verifications.ts";
+import type { WayBack } from "../../release/decide/release.ts";
 import {
   findWatchedVerifications,
   type ScheduledRelease,
@@ -11,7 +13,8 @@ import {
   verificationRequestsFor,
 } from "../../release/decide/schedule.ts";
 import { treeViewOf } from "../../release/decide/tree-view.ts";
-import type { Member } from "../../release/decide/trees.ts";
+import type { Member, Tree } from "../../release/decide/trees.ts";
+import { verifiedTreeStateOf } from "../../release/decide/verification-results.ts";
 import { type KindStatusWrite, statusWritesOf } from "../../release/statuses.ts";
 import type { Kind, KindFacts } from "../../release/stored/kind.ts";
 import type { KindRevisions } from "../../release/stored/revisions.ts";
@@ -20,6 +23,7 @@ import { describeRejectedRevision } from "../../release/view/describe-rejection.
 import { describeDueTimes } from "../../release/view/forecast.ts";
 import { RevisionArrivals } from "./arrivals.ts";
 import { AwaitedInstances } from "./awaited-instances.ts";
+import { judgeWayBack } from "./judge-way-back.ts";
 import type { KindRolloutTracker } from "./kind-rollouts.ts";
 import type { NamespaceCache } from "./namespace-cache.ts";
 
@@ -101,7 +105,11 @@ export class ReleaseRunner {
     this.#arrivals.forget(name);
   }
 
-  #schedule(context: StepContext, checks: ReadonlyMap<string, Checked>): readonly ScheduledRelease[] {
+  #schedule(
+    context: StepContext,
+    checks: ReadonlyMap<string, Checked>,
+    waysBack?: ReadonlyMap<string, WayBack>,
+  ): readonly ScheduledRelease[] {
     const { participants, definitions } = context;
     const kinds = [...participants].map(([name, { definition, revisions, rollouts, refusal }]) => ({
       ...rollouts.factsOf(definition, revisions, !checks.get(name)?.isSurveyed),
@@ -117,6 +125,7 @@ export class ReleaseRunner {
       informedMs: Math.max(0, ...all.map(({ informedMs = 0 }) => informedMs)),
       watchingSinceMs: Math.max(0, ...all.map(({ controller }) => controller.watchesChangedAtMs)),
       hasSeen: (member) => hasSeen(member, context),
+      wayBackOf: (tree) => waysBack?.get(idOfTree(tree)),
     });
   }
 
@@ -125,7 +134,10 @@ export class ReleaseRunner {
     const [checks, early] = [new Map<string, Checked>(), new Set<string>()];
     for (let all = first; ; all = this.#schedule(context, checks)) {
       const step = all.map((each) => each.step).find((each) => each.do === "check" && !early.has(each.kind.name));
-      if (step?.do !== "check") return all;
+      if (step?.do !== "check") {
+        const waysBack = await judgeWaysBack(all, context);
+        return waysBack.size === 0 ? all : this.#schedule(context, checks, waysBack);
+      }
       const { kind, keys, mayReject } = step;
       const { rollouts, revisions } = participantOf(kind, context);
       const failures = await rollouts.check(keys, revisions, {
@@ -158,6 +170,22 @@ export class ReleaseRunner {
     const result = { outcome, status: {}, delayMs: outcome.state === "stalled" ? 5_000 : 250 };
     return new Map(busy.map(({ name }) => [name, result]));
   }
+}
+
+async function judgeWaysBack(
+  all: readonly ScheduledRelease[],
+  { participants }: StepContext,
+): Promise<ReadonlyMap<string, WayBack>> {
+  const linked = [...participants.values()].map(({ rollouts }) => rollouts.controller);
+  const found = new Map<string, WayBack>();
+  for (const { unrendered, release } of all)
+    for (const tree of unrendered) found.set(idOfTree(tree), await judgeWayBack(tree, linked, release.snapshot.nowMs));
+  return found;
+}
+
+/** An edit or a move during the render makes it another tree. */
+function idOfTree(tree: Tree): string {
+  return idOfTreeState(verifiedTreeStateOf(tree));
 }
 
 async function finish(write: KindStatusWrite, context: StepContext): Promise<ReleaseStepResult> {

@@ -1,7 +1,8 @@
 /** Runs the verifications that a release asks of an instance, as actions, and keeps their results. */
 
+import { createTarget } from "@slipway/deploy/engine";
 import { conditionOf, formatReference, objectAt, textAt } from "@slipway/objects";
-import { hasEnded, isVerification } from "@slipway/objects/facts";
+import { hasEnded, isJob, isVerification } from "@slipway/objects/facts";
 import { hashOf } from "../../definition/hash.ts";
 import { instanceLabel } from "../../definition/names.ts";
 import { isRequestedByRelease, type RecordedActionRun, releaseRequestPrefix } from "../../record/action-record.ts";
@@ -9,6 +10,7 @@ import type { Findings } from "../../record/findings.ts";
 import { differsOnlyInReplicas } from "../../record/revision-change.ts";
 import {
   idOfTreeState,
+  isAfterReturn,
   type OpenVerificationRun,
   unansweredVerifications,
   type Verification,
@@ -82,6 +84,8 @@ export class VerificationRunner {
   /** A failure by hand counts while a release answers for the tree. A pass proves nothing, but it lets the release try again. */
   #afterRunByHand(stored: Verification, { run, failure, repeatInMs }: EndedRun): Verification {
     const { verifying, host } = this.#context;
+    if (failure === undefined && isAfterReturn(stored.before))
+      return { ...stored, before: stored.before && { ...stored.before, failure } };
     if (failure === undefined) return stored.after?.failure === undefined ? stored : { ...stored, after: undefined };
     const watched = repeatInMs === undefined ? verifying?.findWatched?.() : undefined;
     const counts = watched?.names.includes(stored.name) && Date.parse(run.startTime ?? "") >= watched.sinceMs;
@@ -123,8 +127,14 @@ export class VerificationRunner {
     return runner.begin(run, steps);
   }
 
-  /** The steps of a verification, from the latest revision if the instance's own lacks it or cannot start it, or a text that says why it cannot pass. */
+  /** After a return, the Jobs get other names, so that the failed ones stay with their logs. */
   async #stepsOf(name: string): Promise<readonly ActionStep[] | string> {
+    const steps = await this.#renderSteps(name);
+    return typeof steps === "string" || !isAfterReturn(this.#request?.subject) ? steps : steps.map(withOtherName);
+  }
+
+  /** The steps of a verification, from the latest revision if the instance's own lacks it or cannot start it, or a text that says why it cannot pass. */
+  async #renderSteps(name: string): Promise<readonly ActionStep[] | string> {
     const own = stepsOfAction(name, this.#context);
     const { parent, secrets, kind, reader, verifying, recorded } = this.#context;
     const revision = verifying?.latest;
@@ -188,4 +198,11 @@ function isAsReported({ parent: { object }, revision }: PassContext, run: Record
 
 function idOf({ when, subject }: OpenVerificationRun): string {
   return `${releaseRequestPrefix}${when} ${idOfTreeState(subject)}`;
+}
+
+function withOtherName(step: ActionStep): ActionStep {
+  const { ref, body } = step.target;
+  if (!isJob(ref)) return step;
+  const name = `${ref.name.slice(0, 57)}-${hashOf(ref.name).slice(0, 5)}`;
+  return { ...step, target: createTarget({ ...body, metadata: { ...body.metadata, name } }) };
 }

@@ -10,6 +10,7 @@ import {
   metadataPatch,
   runsToEnd,
 } from "@slipway/objects/facts";
+import { definitionStatusOf } from "../../definition/definition-status.ts";
 import { actionRecordOf, reportedActionRecordOf } from "../../record/action-record.ts";
 import { hookRunOf, isOfVerification } from "../../record/hook-run.ts";
 import { unlessRefused } from "../cluster/faults.ts";
@@ -23,7 +24,7 @@ import { listsAllChildren } from "../render/extent.ts";
 /** Applies delete policies and times to live once the status has the result, and keeps a restored Job from running again. */
 export async function tidyActions(
   objects: HookObjects,
-  { cached, rendered, writer: { instance } }: PassContext,
+  { cached, rendered, kind, writer: { instance } }: PassContext,
   plan: PassPlan,
 ): Promise<void> {
   const isDropped = (key: ObjectKey): boolean =>
@@ -38,6 +39,8 @@ export async function tidyActions(
     const run = runs.find((each) => each.id === id);
     const hasSucceeded = run?.state === "Succeeded";
     if (isOfVerification(live) && isDropped(key)) {
+      // The log says why the instance has returned to code that lacks this Job.
+      if (run?.state === "Failed" && definitionStatusOf(kind.state.definition).rollout?.release?.returns) continue;
       if (!actionRecordOf(instance)?.runs.some((each) => each.id === id && !hasEnded(each))) await remove(live);
     } else if (id === undefined) {
       if (runsToEnd(ref) && !isCompleteJob(live)) await remove(live);

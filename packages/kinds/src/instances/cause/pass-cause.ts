@@ -3,13 +3,14 @@
 import { conditionOf, type KubernetesObject, numberAt, objectAt, textAt } from "@slipway/objects";
 import type { RolloutStatus } from "../../definition/definition-status.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
+import { formatKey } from "../../definition/names.ts";
 import { recordedChildren } from "../../record/children.ts";
 import { revisionChangeOf, specHashOf } from "../../record/revision-change.ts";
 import { storedHooksOf } from "../../record/stored-hooks.ts";
 import { isBroken } from "../../release/decide/blame.ts";
 import { rolloutInstanceOf } from "../../release/stored/instance.ts";
 import { isUnproven, type RevisionHistory, revisionHistoryOf } from "../../release/stored/revisions.ts";
-import { latestRolloutStatusOf } from "../../release/stored/rollout-status.ts";
+import { isReturning, latestRolloutStatusOf } from "../../release/stored/rollout-status.ts";
 import { mayRenderVary } from "../../render/read-record.ts";
 import type { InstanceRender } from "../render/render-instance.ts";
 import { digestOf } from "./digests.ts";
@@ -204,7 +205,10 @@ function pendingDirectionOf(
   status: RolloutStatus,
 ): ChangeDirection {
   if (!recordedChildren(instance).some(({ awaitsUndo }) => awaitsUndo)) return "forward";
-  const isTakenBack = history.withdrawn?.includes(status.revision) || status.isReturn;
+  const isTakenBack =
+    history.withdrawn?.includes(status.revision) ||
+    status.isReturn ||
+    isReturning(formatKey(instance.metadata), status);
   return revision === history.stable && isTakenBack ? "undo" : "rollback";
 }
 

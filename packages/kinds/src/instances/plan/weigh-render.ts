@@ -75,8 +75,8 @@ export async function findRenderConsequences(
   const comparison = { ...objects, manager: parent.fieldManager, changes, deletions, secrets, isRestored };
   const isWanted = ({ reason }: Consequence): boolean => {
     if (preview === undefined) return guarded.has(reason);
-    // An image refuses nothing, so the controller's own check lists no claims for it.
-    if (reason === "ImageChanged") return context.kind.options.watches !== undefined;
+    // An image refuses nothing, so the controller's own check of new code lists no claims for it.
+    if (reason === "ImageChanged") return asker === "undo" || context.kind.options.watches !== undefined;
     return !(isProvisionalRender(rendered) && reason.startsWith("Service"));
   };
   const { consequences, claims } = await findConsequences(comparison, podAndClaimListerOf(context), isWanted);

@@ -62,7 +62,7 @@ export async function previewInstance(
 async function preview(
   request: RenderRequest,
   kind: RunningKind,
-  { reader, addRunningSecrets = async () => true, findNested, stored, above }: InstancePreviewOptions,
+  { reader, addRunningSecrets = async () => true, findNested, stored, above, onPlan }: InstancePreviewOptions,
 ): Promise<PreviewAttempt | PreviewFailure> {
   const { parent, secrets } = request;
   const instance = formatKey(parent.object.metadata);
@@ -76,6 +76,7 @@ async function preview(
   const mayAdopt = (live: KubernetesObject): boolean =>
     isMarkedForAdoption(live, parent) || above?.handsDown(live) === true;
   const plan = await planPass({ ...context, checksCreations: true, mayAdopt });
+  onPlan?.(plan, context);
   const running = {
     ...request,
     onRead: undefined,

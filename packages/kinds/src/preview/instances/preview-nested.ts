@@ -98,13 +98,13 @@ async function previewOne(
 ): Promise<Found | string | undefined> {
   const opened = await findNested(change.target.ref);
   if (opened === undefined) return undefined;
-  const { kind, addRunningSecrets } = opened;
+  const { kind, addRunningSecrets, onPlan } = opened;
   const isTenants = causeOfChild({ target: change.target, live }, context).isTenants;
   const next = await editedInstance(change, live, isTenants, context);
   const revision = await opened.revisionFor(next);
   if (revision === undefined) return "its revision is not stored";
   using _ = await loadChildren(next, kind);
-  const previewOptions = { reader: context.reader, addRunningSecrets, findNested, above, stored: live ?? next };
+  const previewOptions = { reader: context.reader, addRunningSecrets, findNested, above, onPlan, stored: live ?? next };
   above.mayPass = false;
   const found = await preview(next, revision, kind, {
     ...previewOptions,

@@ -30,11 +30,11 @@ export async function previewReturn(
     const revision = await opened?.revisionFor(instance);
     if (opened === undefined || revision === undefined)
       throw new Error(`the revision before ${textAt(instance, "status", "revision")} is not stored`);
-    const { kind, addRunningSecrets } = opened;
+    const { kind, addRunningSecrets, onPlan } = opened;
     using _ = await loadChildren(instance, kind);
     return {
       kind: instance.kind,
-      ...(await previewInstance(instance, revision, kind, { reader, findNested, addRunningSecrets, above })),
+      ...(await previewInstance(instance, revision, kind, { reader, findNested, addRunningSecrets, onPlan, above })),
     };
   };
   const previews = new Map<KubernetesObject, ReturnPreview>();

@@ -5,7 +5,9 @@ import type { KubernetesObject, ObjectRef } from "@slipway/objects";
 import type { Revision } from "../../definition/revision.ts";
 import type { RunningKind } from "../../instances/cache/running-kind.ts";
 import type { TransientFault } from "../../instances/cluster/faults.ts";
+import type { PassContext } from "../../instances/context.ts";
 import type { HookPreview } from "../../instances/hooks/plan-hooks.ts";
+import type { PassPlan } from "../../instances/plan/plan-pass.ts";
 import type { RenderRequest } from "../../instances/render/render-request.ts";
 import type { InstanceEffects } from "../../release/stored/kind.ts";
 import type { AncestorChanges } from "./changes-above.ts";
@@ -84,6 +86,7 @@ export interface InstancePreviewOptions {
   readonly above?: AncestorChanges | undefined;
   /** Hears what the outermost render looks up. */
   readonly onRead?: RenderRequest["onRead"];
+  readonly onPlan?: OpenedKind["onPlan"];
 }
 
 /** A kind whose instances can be previewed one by one. */
@@ -91,6 +94,8 @@ export interface OpenedKind {
   readonly kind: RunningKind;
   /** The revision that an instance runs when the change reaches it. A new one has no `status`. */
   revisionFor(instance: KubernetesObject): Promise<Revision | undefined>;
+  /** Hears the plan for each of the kind's instances. */
+  readonly onPlan?: ((plan: PassPlan, context: PassContext) => void) | undefined;
   readonly addRunningSecrets?: AddRunningSecrets | undefined;
 }
 

@@ -5,7 +5,7 @@ import { formatKey } from "../../definition/names.ts";
 import { runningActionOf } from "../../record/action-record.ts";
 import { restoredRecordOf } from "../../record/instance-record.ts";
 import type { RevisionAssignment } from "../stored/revisions.ts";
-import { isSkipped, openWaveOf } from "../stored/rollout-status.ts";
+import { isReturning, isSkipped, openWaveOf } from "../stored/rollout-status.ts";
 
 /**
  * The revision that an instance should run now.
@@ -37,6 +37,7 @@ export function nextRevisionOf(
   stored: readonly string[],
 ): string {
   if (isSkipped(key, rollout) && current === latest) return stable;
+  if (isReturning(key, rollout) && action === undefined) return stable;
   // An action may have begun just as the wave took the instance.
   if (!isSkipped(key, rollout) && openWaveOf(rollout).includes(key) && action === undefined) return latest;
   const restored = isRestored ? recordedRevisionOf(key, recorded) : undefined;

@@ -1,5 +1,7 @@
 /** What a kind has to remember once the step of its release is taken. */
 
+import { byCodeUnit } from "@slipway/objects";
+import type { TreeReturn } from "../../definition/release-record.ts";
 import { stageIdOf } from "../stored/calendar.ts";
 import { isKindStopped, isUnderWay, type Kind, needsProof } from "../stored/kind.ts";
 import type { ReleaseState } from "../stored/release-state.ts";
@@ -9,6 +11,7 @@ import { isAffected, mustBeReadyAfter } from "./blame.ts";
 import { triableChangesIn, triedChangesIn } from "./changes.ts";
 import { findUndoneKinds } from "./halts.ts";
 import { nextStableBeside } from "./newcomers.ts";
+import type { TreeReturns } from "./release.ts";
 import { type Release, waveOf } from "./release.ts";
 import type { ScheduledRelease } from "./schedule.ts";
 import { findLostCanaries, lacksProof } from "./stages.ts";
@@ -30,13 +33,15 @@ export function isKindDone(kind: Kind, { release, step }: ScheduledRelease): boo
 export function nextReleaseState(kind: Kind, scheduled: ScheduledRelease, describe: DescribeStop): ReleaseState {
   const { release, step } = scheduled;
   const beside = nextStableBeside(kind, release.snapshot);
-  if (isKindDone(kind, scheduled)) return { ...atRest(kind, release), beside };
+  // A withdrawn revision may be resumed or replaced, so it remembers who has to pass first.
+  if (isKindDone(kind, scheduled))
+    return { ...atRest(kind, release), beside, ...(kind.isWithdrawn && { returns: formatReturns(scheduled.returns) }) };
   const isSkipping = isUnderWay(kind) && step.do !== "complete";
   const skipped = release.snapshot.forest
     .membersOf(kind)
     .filter(({ tree }) => isSkipping && tree.length > 1 && isSkippedBy(release.activeKinds, tree));
   return {
-    ...(isKindStopped(kind) ? kind.state : afterStep(kind, scheduled, describe)),
+    ...withReturns(isKindStopped(kind) ? kind.state : afterStep(kind, scheduled, describe), kind, scheduled.returns),
     beside,
     ...(step.stage !== undefined && proofsOf(scheduled)),
     dueMs: step.do === "wait" && step.for === "verification" ? step.dueMs : undefined,
@@ -47,6 +52,40 @@ export function nextReleaseState(kind: Kind, scheduled: ScheduledRelease, descri
 }
 
 type DescribeStop = (stop: Stop) => string;
+
+/** Stores the returns. `resume` excuses those that are `down`, so once a tree has returned, that list has only the trees that never could. */
+function withReturns(state: ReleaseState, kind: Kind, returns: TreeReturns): ReleaseState {
+  const keysWhere = (test: (entry: TreeReturn) => boolean | undefined): readonly string[] =>
+    keysOfKind(
+      kind,
+      [...returns].flatMap(([tree, entry]) => (test(entry) ? tree : [])),
+    );
+  const returning = keysWhere((entry) => entry.state === "returning");
+  const isRetried = state.stopped !== undefined && [...returns.values()].some(({ hasReturned }) => hasReturned);
+  return {
+    ...state,
+    returns: formatReturns(returns),
+    returning: unlessEmpty(returning),
+    wave: state.wave?.filter((key) => !returning.includes(key)),
+    down: isRetried && state.down ? keysWhere(({ hasReturned }) => !hasReturned) : state.down,
+  };
+}
+
+/** The list is copied into an annotation for backups, so it has limits. The trees that work again make room for others. */
+function formatReturns(returns: TreeReturns): readonly TreeReturn[] | undefined {
+  const rank = ({ state }: TreeReturn): number => ["returning", "stays", "unrecovered", "recovered"].indexOf(state);
+  const entries = [...returns.values()].sort(
+    (a, b) => rank(a) - rank(b) || byCodeUnit(`${a.key} ${a.kind}`, `${b.key} ${b.kind}`),
+  );
+  const cut = (text: string, index: number): string => text.slice(0, index < 10 ? 1_000 : 200).toWellFormed();
+  return unlessEmpty(
+    entries.slice(0, maxListed / 2).map(({ harm, hindrance, ...entry }, index) => ({
+      ...entry,
+      harm: { ...harm, message: cut(harm.message, index) },
+      ...(hindrance && { hindrance: { ...hindrance, why: cut(hindrance.why, index) } }),
+    })),
+  );
+}
 
 /** What has passed stays so although its tree is deleted, and a new leader cannot tell what a move has changed. */
 function proofsOf({ release, standings }: ScheduledRelease): Pick<ReleaseState, "triedChanges" | "verified"> {
@@ -160,6 +199,7 @@ function afterWait(kind: Kind, step: Step & { do: "wait" }, scheduled: Scheduled
     case "gathering":
     case "halt":
     case "return":
+    case "retry":
     case "postponed":
     case "gates":
     case "settling":

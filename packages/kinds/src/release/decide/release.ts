@@ -1,6 +1,6 @@
 /** The kinds that the scheduler moves together, with their trees and their present turn. */
 
-import type { Turn } from "../../definition/release-record.ts";
+import type { Hindrance, TreeReturn, Turn } from "../../definition/release-record.ts";
 import { isArriving, isUnderWay, type Kind } from "../stored/kind.ts";
 import { connectedGroups } from "../stored/links.ts";
 import { isUnproven } from "../stored/revisions.ts";
@@ -17,6 +17,8 @@ export interface LeaderKnowledge {
   readonly informedMs?: number | undefined;
   /** Since when the leader's watches have worked. No earlier time counts against a wave. @default 0 */
   readonly watchingSinceMs?: number | undefined;
+  /** What a render of a tree's way back to the stable revisions has shown in this step. @default none was made */
+  readonly wayBackOf?: ((tree: Tree) => WayBack | undefined) | undefined;
   /** Whether a member's status takes into account its children, and what it reads of the rest of its tree. @default it does */
   readonly hasSeen?: ((member: Member) => boolean) | undefined;
 }
@@ -41,6 +43,8 @@ export interface Release {
   readonly turn: Turn | undefined;
   /** The instances that have been told to move in that turn. */
   readonly wave: ReadonlySet<Member>;
+  /** What `returnOnFailure` has made of the trees that the release has broken, as it is stored. */
+  readonly returns: TreeReturns;
 }
 
 export function releasesOf({ releases, waits }: ReleaseGrouping, snapshot: SchedulerSnapshot): readonly Release[] {
@@ -68,6 +72,7 @@ export function releasesOf({ releases, waits }: ReleaseGrouping, snapshot: Sched
       arrival,
       turn,
       wave: new Set(wave),
+      returns: storedReturnsOf(kinds, snapshot),
     };
   });
 }
@@ -97,4 +102,20 @@ function catchesUpWith(late: Kind, other: Kind, forest: Forest): boolean {
     return revision !== kind.stable || isCatchingUp;
   };
   return forest.membersOf(late).some((each) => lags(each) && each.tree.some(hasMissed));
+}
+
+export type TreeReturns = ReadonlyMap<Tree, TreeReturn>;
+
+/** The answer of a render of the way back. */
+export type WayBack = Hindrance | "safe";
+
+/** Reads the entries that some kinds have stored. A tree that is being deleted has none. */
+function storedReturnsOf(kinds: readonly Kind[], snapshot: SchedulerSnapshot): TreeReturns {
+  const returns = new Map<Tree, TreeReturn>();
+  for (const entry of kinds.flatMap(({ state }) => state.returns ?? []).sort((a, b) => a.sinceMs - b.sinceMs)) {
+    const kind = snapshot.kinds.find(({ name }) => name === entry.kind);
+    const [root] = kind ? snapshot.forest.membersOf(kind, [entry.key]) : [];
+    if (root !== undefined && root.leftOut !== "deleted") returns.set(root.tree, entry);
+  }
+  return returns;
 }

@@ -99,3 +99,14 @@ function isReadyIn(instance: KubernetesObject, status: JsonObject): boolean {
 export function authorStatusFieldsOf({ revisionChange: _, ...status }: JsonObject): JsonObject {
   return Object.fromEntries(Object.entries(status).filter(([name]) => !Object.hasOwn(controllerStatusFields, name)));
 }
+
+/** Adds when an instance has moved, and from where, to the change that its pass has just made. */
+export function withMoveNoted(
+  change: RevisionChange,
+  from: string,
+  definition: KubernetesObject,
+  times: { readonly startMs: number; readonly now: string },
+): RevisionChange {
+  const move = { atMs: times.startMs, leftStable: from === revisionHistoryOf(definition).stable };
+  return { ...change, move, ...(change.tree && { tree: { ...change.tree, movedAt: times.now } }) };
+}

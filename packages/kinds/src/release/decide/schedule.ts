@@ -7,6 +7,8 @@ import { isKindStopped, type Kind, type KindFacts, kindsOf } from "../stored/kin
 import { nameOfDefinition } from "../stored/links.ts";
 import { groupIntoReleases } from "./grouping.ts";
 import { type LeaderKnowledge, type Release, releasesOf } from "./release.ts";
+import type { ReturnDecision } from "./return-on-failure.ts";
+import { decideReturns } from "./return-on-failure.ts";
 import { type Standing, standingOf } from "./standing.ts";
 import { nextStep } from "./step.ts";
 import type { Step } from "./step-types.ts";
@@ -20,7 +22,7 @@ export interface SchedulerInput extends LeaderKnowledge {
 }
 
 /** All that the scheduler has decided about one release. */
-export interface ScheduledRelease {
+export interface ScheduledRelease extends ReturnDecision {
   readonly release: Release;
   readonly standings: readonly Standing[];
   readonly step: Step;
@@ -48,13 +50,19 @@ export function schedule(linked: readonly KindFacts[], cluster: SchedulerInput):
     if (turn?.sinceMs !== undefined && arrival === undefined && !activeKinds.some(isKindStopped))
       for (const { tree, kind } of wave) taken.set(tree, kind);
 
+  for (const {
+    returns,
+    activeKinds: [kind],
+  } of releases)
+    for (const [tree, { state }] of returns) if (kind !== undefined && state === "returning") taken.set(tree, kind);
   return releases.map((release) => {
     const standings = release.trees.map((tree) => standingOf(tree, release));
     const step = nextStep(release, standings);
     if (step.do === "move") for (const { tree, kind } of step.members) taken.set(tree, kind);
     if (step.do === "wait" && step.for === "verification")
       for (const { tree } of step.rounds) taken.set(tree, release.activeKinds[0] as Kind); // a release that waits has one
-    return { release, standings, step, requests: verificationRequestsOfStep(release, step, standings) };
+    const requests = verificationRequestsOfStep(release, step, standings);
+    return { release, standings, step, requests, ...decideReturns(release, step) };
   });
 }
 

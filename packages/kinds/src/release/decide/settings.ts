@@ -53,6 +53,11 @@ export function waitSecondsOf(member: Member): number {
   return Math.max(...line.map(({ kind }) => stageIn(kind, member).waitSeconds ?? 0));
 }
 
+/** Whether `returnOnFailure` covers a member. A save under `slipway dev` is not taken back, because its author wants to look at it. */
+export function returnsOnFailure(member: Member): boolean {
+  return !member.kind.isSaved && lineOf(member).some(({ kind }) => kind.settings.returnOnFailure);
+}
+
 export interface AwaitedApproval {
   /** The kind that declares the stage, and the stage's id. */
   readonly by: Kind;

@@ -80,7 +80,9 @@ export type Standing =
 export function standingOf(tree: Tree, release: Release): Standing {
   const members = membersWhere(tree, ({ kind }) => release.activeKinds.includes(kind));
   const placed = { tree, members, stage: stageOf(members, release.settings) };
-  if (members.every(({ leftOut }) => leftOut !== undefined)) return { is: "leftOut", ...placed };
+  // Without this, a tree that is still restarting from its return would take the release again as a fix, past all gates.
+  const isReturning = release.returns.get(tree)?.state === "returning";
+  if (isReturning || members.every(({ leftOut }) => leftOut !== undefined)) return { is: "leftOut", ...placed };
   const underWay = moving(placed, release) ?? behind(placed, release);
   if (underWay !== undefined) return underWay;
   const round = roundAfterMove(tree, members, release);

@@ -48,8 +48,10 @@ type Wait =
   | { readonly for: "outage"; readonly trees: readonly FailedStanding[] }
   /** A new leader has yet to look at the trees of earlier turns. */
   | { readonly for: "firstLook" }
-  /** Skipped instances are on their way back to the stable revision. */
+  /** Skipped or broken trees are on their way back to the stable revisions. */
   | { readonly for: "return" }
+  /** These trees have returned and have to pass first, but are left out or down. */
+  | { readonly for: "retry"; readonly trees: readonly Standing[] }
   /** Each of these trees is at a gate. */
   | { readonly for: "gates"; readonly trees: readonly BehindStanding[] }
   /** Time will tell whether these trees need a `fix`, can be the `canary`, or are a `proof`. */
@@ -66,6 +68,8 @@ export type Stop =
   | { readonly why: "stalled"; readonly trees: readonly MovingStanding[] }
   | { readonly why: "late"; readonly trees: readonly MovingStanding[]; readonly seconds: number }
   | { readonly why: "outage"; readonly trees: readonly FailedStanding[] }
+  /** A pod of `cause` has failed for a minute since `member` has moved. */
+  | { readonly why: "pod"; readonly member: Member; readonly cause: Member; readonly trees: readonly Standing[] }
   /** The verification has failed after the member had moved. */
   | {
       readonly why: "verification";

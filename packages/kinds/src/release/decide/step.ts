@@ -5,8 +5,10 @@ import type { Turn } from "../../definition/release-record.ts";
 import { isKindStopped, isUnderWay, needsProof } from "../stored/kind.ts";
 import { isRecovering, lastChangeOf } from "./blame.ts";
 import { triedChangesIn } from "./changes.ts";
+import { stopAtFailingPod } from "./failing-pods.ts";
 import { findHalt, findPause } from "./halts.ts";
 import type { Release } from "./release.ts";
+import { retryReturnedTrees } from "./retry.ts";
 import { hasPassedStage, lacksProof, nextStageStep } from "./stages.ts";
 import type { BehindStanding, FailedStanding, MovingStanding, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
@@ -50,6 +52,7 @@ function withinTurn(
   const seconds = Math.max(0, ...lastMoved.map(({ settings }) => settings.minReadySeconds ?? 0));
   return (
     check(release) ??
+    stopAtFailingPod(release, moving) ??
     awaitWave(release, moving) ??
     (isUrgentTurn(release) ? undefined : (halt ?? findPause(release))) ??
     awaitMinReady(release, [...release.wave], seconds) ??
@@ -57,7 +60,7 @@ function withinTurn(
   );
 }
 
-/** The trees that have moved are judged first. Only then do others begin a turn: the urgent ones, and then stage by stage. */
+/** The trees that have moved are judged first. Only then do others begin a turn: the urgent ones, those that have returned, and then stage by stage. */
 function betweenTurns(release: Release, standings: readonly Standing[]): Step {
   const halt = findHalt(release);
   if (halt && !passesHalt(release, standings)) return halt;
@@ -70,6 +73,7 @@ function betweenTurns(release: Release, standings: readonly Standing[]): Step {
   return (
     check(release) ??
     stopAtFailedVerification(release, standings) ??
+    stopAtFailingPod(release, standings) ??
     awaitOutage(release, standings, urgent) ??
     awaitMinReady(release, lastTurn, release.settings.minReadySeconds) ??
     (verifies ? verifyMovedTrees(release, standings) : undefined) ??
@@ -77,6 +81,7 @@ function betweenTurns(release: Release, standings: readonly Standing[]): Step {
     beginUrgentTurn(release, standings, urgent) ??
     halt ??
     (mayPause ? findPause(release) : undefined) ??
+    retryReturnedTrees(release, standings) ??
     nextStageStep(release, standings)
   );
 }

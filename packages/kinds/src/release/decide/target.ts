@@ -103,7 +103,7 @@ export function closedGatesOf(tree: Tree, { lagging }: TreeTarget, release: Rele
 }
 
 /** An action in a tree, or directly below it. Even a fix waits for that, because it may be a restore. */
-function findAction(tree: Tree): RunningAction | undefined {
+export function findAction(tree: Tree): RunningAction | undefined {
   for (const member of tree) {
     const action = member.instance.action ?? member.children.find(({ instance }) => instance.action)?.instance.action;
     if (action !== undefined) return action;

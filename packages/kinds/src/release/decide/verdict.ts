@@ -1,8 +1,10 @@
 /** Sums up each tree's standing for those who look at a release, also once that is complete or undone. */
 
+import type { TreeReturn } from "../../definition/release-record.ts";
 import type { Kind } from "../stored/kind.ts";
 import { isKindStopped } from "../stored/kind.ts";
 import { findBlamedMember, lastChangeOf } from "./blame.ts";
+import { presentReturnOf } from "./recovery.ts";
 import { whyReturning } from "./return.ts";
 import type { ScheduledRelease } from "./schedule.ts";
 import { releaseSettingsOf } from "./settings.ts";
@@ -18,11 +20,13 @@ import { resultAfterMove, verificationsIn } from "./verification-results.ts";
  * - `failed`: the release, or an abandoned one before it, has done harm.
  * - `down`: the tree is not ready for another cause.
  * - `returning` and `stable`: after an undo, the tree has yet to get the earlier code and become ready, or it has.
+ * - `returning` and `returned`: the same after `returnOnFailure`. A tree that the return has not helped is `failed`.
  */
 export const treeVerdicts = [
   "failed",
   "down",
   "returning",
+  "returned",
   "moving",
   "behind",
   "left out",
@@ -37,6 +41,8 @@ export interface JudgedTree {
   /** The member that best explains why the tree is not ready. A stall says more than a wait. */
   readonly cause: Member | undefined;
   readonly failedVerification: MemberVerification | undefined;
+  /** What `returnOnFailure` has made of the tree, until that takes new code again. */
+  readonly wayBack: TreeReturn | undefined;
 }
 
 /** Judges the trees that have an instance of these kinds, which are those of one release. */
@@ -54,10 +60,20 @@ export function judgeTrees(
     const causes = rootCausesIn(tree);
     const cause = causes.find(({ instance }) => instance.stall !== undefined) ?? causes[0];
     const failedVerification = verificationsIn(tree).find((each) => resultAfterMove(each)?.failure !== undefined);
-    const verdict = verdictOn(standing, kinds, (cause ?? failedVerification) !== undefined);
-    return { standing, verdict, hasStages, cause, failedVerification };
+    const wayBack = presentReturnOf(tree, release.returns);
+    const verdict = wayBack
+      ? verdictsOfReturns[wayBack.state]
+      : verdictOn(standing, kinds, (cause ?? failedVerification) !== undefined);
+    return { standing, verdict, hasStages, cause, failedVerification, wayBack };
   });
 }
+
+const verdictsOfReturns = {
+  returning: "returning",
+  recovered: "returned",
+  unrecovered: "failed",
+  stays: "failed",
+} as const;
 
 function verdictOn(standing: Standing, kinds: readonly Kind[], isHurt: boolean): JudgedTree["verdict"] {
   const { tree } = standing;

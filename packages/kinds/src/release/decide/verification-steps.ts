@@ -4,6 +4,7 @@ import type { VerificationRequest } from "../../record/verifications.ts";
 import { needsProof } from "../stored/kind.ts";
 import { isExcused, isFailing } from "./blame.ts";
 import { triedChangesIn } from "./changes.ts";
+import { roundAfterReturn } from "./recovery.ts";
 import type { Release } from "./release.ts";
 import type { BehindStanding, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
@@ -201,13 +202,17 @@ export function verificationRequestsOfStep(
   // After a failure, the rest of its wave still finds out who else needs the fix.
   const isStopped = step.do === "stop" || wait?.for === "halt";
   const hasFailure =
-    isStopped && standings.some((each) => each.is === "failed" && each.verification && isFailing(each.member));
+    isStopped &&
+    (release.returns.size > 0 ||
+      standings.some((each) => each.is === "failed" && each.verification && isFailing(each.member)));
   const remaining = hasFailure ? roundsAfter(standings, 0).filter((each) => isSteady(each, release)) : [];
   // Without its request, an instance would forget that a run is postponed, and be asked again at once.
   const isRepeated = ({ verifications }: Round): boolean => verifications.some(({ postponed }) => postponed);
   const goesOn = step.do === "move" || (wait !== undefined && briefWaits.has(wait.for));
   const begun = goesOn ? standings.flatMap(({ tree }) => begunRoundsOf(tree, release)) : [];
+  const returned = [...release.returns].flatMap(([tree, entry]) => roundAfterReturn(tree, entry, release) ?? []);
   const rounds = [
+    ...returned,
     ...begun,
     ...remaining.filter(isOpen),
     ...(isStopped ? remaining : others).filter(isRepeated),

@@ -12,6 +12,8 @@ import { formatKey, instanceLabel } from "../../definition/names.ts";
 import { runningActionOf } from "../../record/action-record.ts";
 import { declaredHooksOf } from "../../record/declared-hooks.ts";
 import { conditionRegressionOf } from "../../record/failing-conditions.ts";
+import type { FailingPod } from "../../record/failing-pod.ts";
+import { failingPodOf } from "../../record/failing-pod.ts";
 import { restoredRecordOf } from "../../record/instance-record.ts";
 import { type RevisionChange, revisionChangeOf, unscaledSpecHashOf } from "../../record/revision-change.ts";
 import { type Verification, verificationsOf } from "../../record/verifications.ts";
@@ -55,6 +57,8 @@ export interface RolloutInstance {
   readonly trouble?: { readonly reason: string; readonly message: string; readonly isStalled: boolean } | undefined;
   /** Whether the instance is down only because the definition or the roles of its kind no longer serve its code. */
   readonly hasLostRight?: boolean | undefined;
+  /** The pod that crashes or cannot start, if the instance has one. */
+  readonly failingPod?: FailingPod | undefined;
   /** Since when `Ready` has been false without a break. */
   readonly unreadySinceMs?: number | undefined;
   /** The id of the instance that nests this one, or has done so. */
@@ -111,6 +115,7 @@ function asReported(instance: KubernetesObject): RolloutInstance {
     findings: ready?.status === "True" ? findingsOf(instance) : undefined,
     readySinceMs: Date.parse(textAt(trueCondition(instance, "Ready"), "lastTransitionTime")) || undefined,
     downSinceMs: downSinceOf(instance),
+    failingPod: failingPodOf(instance),
     unreadySinceMs: ready?.status === "False" ? Date.parse(textAt(ready, "lastTransitionTime")) : undefined,
     change,
     action: run && { name: run.action, kind: instance.kind, key: formatKey(metadata) },

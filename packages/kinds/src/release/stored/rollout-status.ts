@@ -47,6 +47,8 @@ export function statusOfNewRevision(
       stableWith: replaced && wasStable ? firstReleaseOf(replaced) : release?.stableWith,
       digest: release?.digest,
       beside: release?.beside,
+      returns: release?.returns,
+      returning: release?.returning,
     },
   };
 }
@@ -75,6 +77,11 @@ export function rolloutDecisionsIn({
 /** Whether `resume` has skipped an instance, or another one in its tree. */
 export function isSkipped(key: string, rollout: RolloutStatus | undefined): boolean {
   return Boolean(rollout?.skipped?.includes(key) || rollout?.release?.skipped?.includes(key));
+}
+
+/** Whether an instance is in a tree that `returnOnFailure` is taking back to the stable revisions. */
+export function isReturning(key: string, rollout: RolloutStatus | undefined): boolean {
+  return rollout?.release?.returning?.includes(key) === true;
 }
 
 /** The instances that may take the latest revision now. A stopped wave admits nobody, not even a namesake of one of its instances. */

@@ -4,6 +4,7 @@ import { remedy } from "@slipway/objects/facts";
 import { definitionStatusOf } from "../../definition/definition-status.ts";
 import { canUndo } from "../decide/return.ts";
 import { isUnderWay, type Kind } from "../stored/kind.ts";
+import type { ReleaseState } from "../stored/release-state.ts";
 import { kindPhaseOf, stateOf } from "../stored/report.ts";
 import { urgencyOf } from "./choose-release.ts";
 import { splitGateMessage } from "./gates.ts";
@@ -17,7 +18,7 @@ import { commandArgumentsOfKind, resumeCommand, titleOfKind } from "./words.ts";
  * @param kinds the outermost first, and not empty
  */
 export function leadKindOf(kinds: readonly Kind[]): Kind {
-  const rank = (kind: Kind): number => (stopOf(kind) ? -1 : urgencyOf(kind.definition));
+  const rank = (kind: Kind): number => (storedStopOf(kind) ? -1 : urgencyOf(kind.definition));
   const isMoving = ({ name, state }: Kind): number => Number(state.turn?.moved.includes(name) === true);
   return kinds.toSorted((a, b) => rank(a) - rank(b) || isMoving(b) - isMoving(a))[0] as Kind;
 }
@@ -31,7 +32,7 @@ export function adviseOnRelease(
   const { definition } = lead;
   const { gate, waitsFor } = definitionStatusOf(definition).rollout ?? {};
   const phase = kindPhaseOf(definition);
-  const stop = stopOf(lead);
+  const stop = storedStopOf(lead);
   if (stop !== undefined) return { message: stop.message, next: adviseOnStop(lead) };
 
   const by = linked.find(({ name }) => name === waitsFor);
@@ -43,7 +44,7 @@ export function adviseOnRelease(
     return { message: describeHalted(lead, by, "withdrawn"), next };
   }
   if (phase === "Stopped" && by !== undefined) {
-    const other = stopOf(by);
+    const other = storedStopOf(by);
     const why = { text: "To see why", command: `slipway kinds status ${titleOfKind(by)}` };
     const message = describeHalted(lead, by, other ? "stopped" : "halted", other?.message);
     return { message, next: other ? adviseOnStop(by) : why };
@@ -65,14 +66,13 @@ export function adviseOnRelease(
   return { message: phase === "Complete" ? "" : message };
 }
 
-function stopOf({ definition }: Kind): Kind["state"]["stopped"] {
+export function storedStopOf({ definition }: Kind): Kind["state"]["stopped"] {
   return kindPhaseOf(definition) === "Stopped" ? definitionStatusOf(definition).rollout?.stopped : undefined;
 }
 
-/** The advice for a stopped kind. A stop at which nothing has failed lacks a proof, or has come with a restore. */
-function adviseOnStop(kind: Kind): ReleaseAdvice {
-  const { stopped, down } = definitionStatusOf(kind.definition).rollout ?? {};
-  if (stopped?.lacksProof) return { text: "To do without proof", command: resumeCommand(kind) };
+/** The advice for a stopped kind. At a stop where nothing has failed, no instance has passed, or the kind was restored. */
+export function adviseOnStop(kind: Kind, { stopped, down }: ReleaseState = kind.state): ReleaseAdvice {
+  if (stopped?.lacksProof) return { text: "To go on untried", command: resumeCommand(kind) };
   if (stopped?.reason === "RolloutStopped" && down === undefined)
     return { text: "To go on", command: resumeCommand(kind) };
   return undo(kind, "Publish corrected code, or go back");

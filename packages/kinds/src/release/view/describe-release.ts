@@ -13,6 +13,7 @@ import { groupFailures } from "./failure-groups.ts";
 import { historyRowsOf } from "./history-rows.ts";
 import type { NamedKind, ReleaseView, TreeRow } from "./release-view.ts";
 import { describeStages, type StageStatus } from "./stage-status.ts";
+import { failureOfStop } from "./stopped-release.ts";
 import { treeRowsOf } from "./tree-rows.ts";
 import { titleOfKind } from "./words.ts";
 
@@ -43,6 +44,7 @@ export function describeRelease(
     phase,
     gate: phase === "RollingOut" ? definitionStatusOf(lead.definition).rollout?.gate?.reason : undefined,
     ...adviseOnRelease(lead, kinds, linked),
+    failure: failureOfStop(lead, judged, scheduled),
     isPaused: kinds.some(({ state }) => state.paused !== undefined) || isPausedAbove,
     revisions: kinds.flatMap(revisionsOf),
     stages: describeStages(lead.definition).map((stage) => (hasNamespaces ? inTrees(stage, rows) : stage)),
@@ -79,16 +81,19 @@ function inTrees(stage: StageStatus, rows: readonly TreeRow[]): StageStatus {
 
 /** Groups the instances that are not ready. The groups with a tree that the release has harmed come first. */
 function failuresIn(judged: readonly JudgedTree[], linked: readonly Kind[]): ReleaseView["failures"] {
-  const failed = new Set(judged.filter(({ verdict }) => verdict === "failed").map(({ standing }) => standing.tree));
+  const failed = new Set(
+    judged.filter(({ verdict, wayBack }) => verdict === "failed" || wayBack).map(({ standing }) => standing.tree),
+  );
   const causes = judged.flatMap(({ standing }) => rootCausesIn(standing.tree));
   const groups = linked.flatMap((kind) => {
     const own = causes.filter((each) => each.kind === kind);
     const harmed = new Set(own.flatMap(({ instance, tree }) => (failed.has(tree) ? instance.key : [])));
     const instances = own.map(({ instance }) => instance);
     return groupFailures(titleOfKind(kind), instances).map((group) => ({
-      group: { ...group, ...named(kind) },
-      rank: group.instances.some((key) => harmed.has(key)) ? 0 : group.isStalled ? 1 : 2,
+      ...group,
+      ...named(kind),
+      isHarm: group.instances.some((key) => harmed.has(key)),
     }));
   });
-  return groups.sort((a, b) => a.rank - b.rank).map(({ group }) => group);
+  return groups.sort((a, b) => Number(b.isHarm) - Number(a.isHarm) || Number(b.isStalled) - Number(a.isStalled));
 }

@@ -52,7 +52,7 @@ const term = /^(?:[A-Z][A-Z\d]*_\w+|(?![a-f\d]+$)[A-Za-z]+\d+)$/;
  * Blanks the words in which instances with the same cause differ: those that have the instance's name or namespace as a part, as the
  * names of its children and pods do, and amounts, times, addresses and generated names.
  */
-function withoutParticulars(message: string, key: string): string {
+export function withoutParticulars(message: string, key: string): string {
   const own = Object.values(parseInstanceKey(key)).map((each) => `-${each.replaceAll(".", "-")}-`);
   return message.replace(/\w+(?:[.-]\w+)*/g, (word, at: number) => {
     const parts = `-${word.replaceAll(/[._]/g, "-")}-`;
@@ -62,7 +62,8 @@ function withoutParticulars(message: string, key: string): string {
   });
 }
 
-function nextCommand(kind: string, key: string, reason: string): string {
+/** The command that shows more about an instance. */
+export function nextCommand(kind: string, key: string, reason: string): string {
   const { namespace, name } = parseInstanceKey(key);
   const place = namespace === "" ? "" : ` -n ${namespace}`;
   if (reason === "RenderFailed") return `slipway kinds render ${kind} ${key} --live`;

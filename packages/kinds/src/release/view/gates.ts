@@ -14,7 +14,15 @@ import type { Kind } from "../stored/kind.ts";
 import { nameOfDefinition, nests } from "../stored/links.ts";
 import type { ReleaseAdvice } from "./release-view.ts";
 import { describePostponedVerification, noProofMessage } from "./stops.ts";
-import { describeAction, describeWindow, listMemberKeys, resumeCommand, stageTitleOf, titleOfKind } from "./words.ts";
+import {
+  describeAction,
+  describeWindow,
+  listMemberKeys,
+  resumeCommand,
+  skipCommand,
+  stageTitleOf,
+  titleOfKind,
+} from "./words.ts";
 
 /** Tells whether the release of another kind goes on without a person or a window. */
 export type IsReleaseBusy = (kind: Kind) => boolean;
@@ -91,6 +99,12 @@ export function gateOfStep(kind: Kind, scheduled: ScheduledRelease, isBusy: IsRe
         message: `${subject}${noProofMessage}. ${owed}. To do without proof: ${resumeCommand(step.kind)}`,
       };
     }
+    case "retry": {
+      const lead = step.trees[0]?.members[0]?.kind ?? kind;
+      const members = step.trees.flatMap((each) => each.members.find((member) => member.kind === lead) ?? []);
+      const fact = `the release has broken ${listMemberKeys(members)} before, so that has to pass first, but it is held, paused or not ready`;
+      return { reason: "Proof", message: `${fact}. To go on without it: ${skipCommand(lead, members.slice(0, 3))}` };
+    }
     case "release":
       return gateBehind(step.kind, "", isBusy);
     default:
@@ -128,8 +142,10 @@ function gateOfTrees(
         awaited.map(({ by, stage }) => [`${by.name} ${stage}`, { definition: by.name, kind: titleOfKind(by), stage }]),
       );
       const changesNothing = !scheduled.standings.some((each) => each.members.some(isAffected)) || undefined;
-      const message = `${titleOfStage(scheduled)} waits for approval: ${listMemberKeys(members)}. To go on: ${command}`;
-      return { reason: "Approval", message, approvals: [...approvals.values()], changesNothing };
+      // A tree that has returned goes before all stages, so the step has none.
+      const stage = scheduled.step.stage ?? waiting[0]?.stage ?? 0;
+      const message = `${titleOfStage(scheduled, stage)} waits for approval: ${listMemberKeys(members)}. To go on: ${command}`;
+      return { reason: "Approval", message, stage: stage + 1, approvals: [...approvals.values()], changesNothing };
     }
     case "pause": {
       const name = titleOfKind(gate.kind);
@@ -206,7 +222,7 @@ function opensAtMs({ tree: [{ kind, instance }] }: BehindStanding): number {
   return window.state === "closed" ? window.opensMs : 0;
 }
 
-function titleOfStage({ release, step: { stage = 0 } }: ScheduledRelease): string {
+function titleOfStage({ release, step }: ScheduledRelease, stage = step.stage ?? 0): string {
   return stageTitleOf(release.settings.stages[stage] ?? {}, stage);
 }
 

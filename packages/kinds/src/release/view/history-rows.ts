@@ -63,5 +63,5 @@ export function describeCommit({ commit, isClean }: Pick<HistoryStamp, "commit" 
 
 /** The user, or who else is behind a row. */
 export function describeActor({ user, event }: HistoryRow): string {
-  return user ?? (event === "stopped" || event === "completed" ? "controller" : "unknown");
+  return user ?? (["stopped", "returned", "recovered", "completed"].includes(event) ? "controller" : "unknown");
 }

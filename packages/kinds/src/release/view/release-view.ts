@@ -1,6 +1,8 @@
 /** One release, for whoever is on call. `kinds status` and the dashboard show it, and it is the same for each of its kinds. */
 
+import type { Failure } from "@slipway/objects/facts";
 import type { RolloutGate } from "../../definition/definition-status.ts";
+import type { Harm } from "../../definition/release-record.ts";
 import type { JudgedTree } from "../decide/verdict.ts";
 import type { KindPhase, RevisionState } from "../stored/report.ts";
 import type { FailureGroup } from "./failure-groups.ts";
@@ -19,6 +21,8 @@ export interface ReleaseView {
   readonly message: string;
   /** What a person should do next. It is absent if nobody has to act. */
   readonly next?: ReleaseAdvice | undefined;
+  /** If the release has stopped: why, who is affected, and all that a person can do. It replaces `message` and `next` on a page. */
+  readonly failure?: Failure | undefined;
   readonly isPaused: boolean;
   /** The revisions that are the latest of their kinds, are stable, or are in use. */
   readonly revisions: readonly { readonly name: string; readonly state: RevisionState; readonly instances: number }[];
@@ -26,8 +30,8 @@ export interface ReleaseView {
   readonly stages: readonly StageStatus[];
   /** One row for each tree, the most urgent first. */
   readonly trees: readonly TreeRow[];
-  /** The instances of those trees that are not ready for a cause of their own, and not because of what they nest. */
-  readonly failures: readonly (FailureGroup & NamedKind)[];
+  /** The instances of those trees that are not ready for a cause of their own, and not because of what they nest. With `isHarm`, the release is to blame. */
+  readonly failures: readonly (FailureGroup & NamedKind & { readonly isHarm?: boolean | undefined })[];
   /** The linked kinds that are in other releases, which are not complete. */
   readonly others: readonly (NamedKind & { readonly phase: KindPhase })[];
   /** The revisions to which an undo would return, and the trees that it would move. */
@@ -61,6 +65,8 @@ export interface TreeRow extends NamedKind {
   /** The tree's stage, from 1. It is absent if the release has no stages, or the reader may not list Namespaces. */
   readonly stage?: number | undefined;
   readonly standing: JudgedTree["verdict"];
+  /** What had failed, if `returnOnFailure` has taken the tree back. */
+  readonly harm?: Harm | undefined;
   /** How the tree's verifications stand. It is absent if the tree has none, or is `stable`. */
   readonly verification?:
     | "passed"

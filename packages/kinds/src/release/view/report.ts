@@ -8,9 +8,11 @@ import { type ReconcileOutcome, reconciling, stalled } from "../../definition/ou
 import { findUndoneKinds, type Halt } from "../decide/halts.ts";
 import { isKindDone } from "../decide/next-state.ts";
 import type { ScheduledRelease } from "../decide/schedule.ts";
-import { lags } from "../decide/trees.ts";
+import type { Standing } from "../decide/standing.ts";
+import { isDown, lags, memberKeysOf } from "../decide/trees.ts";
 import type { Kind } from "../stored/kind.ts";
 import type { ReleaseState } from "../stored/release-state.ts";
+import { adviseOnStop } from "./advice.ts";
 import {
   awaitedApprovalsOf,
   describeVerificationObstacle,
@@ -18,6 +20,7 @@ import {
   isReleaseAtRest,
   splitGateMessage,
 } from "./gates.ts";
+import { describeTreeReturns } from "./returns.ts";
 import { describeHalted, describeOutage, describeStop, hiddenCauseOf } from "./stops.ts";
 import {
   commandArgumentsOfKind,
@@ -61,8 +64,7 @@ export function releaseReportOf(
   if (fix !== undefined)
     return rolling(`waiting to see whether revision ${fix.latest} fixes what has stopped the rollout`);
   const isGathering = scheduled.release.arrival?.for === "gathering"; // the new revision will end the stop
-  if (state.stopped && !isGathering)
-    return { ...report, outcome: describeOwnStop(kind, state, state.stopped, progress) };
+  if (state.stopped && !isGathering) return { ...report, outcome: describeOwnStop(kind, state, scheduled, progress) };
   if (halt !== undefined) return { ...report, waitsFor: halt.by.name, outcome: describeHalt(kind, halt, scheduled) };
 
   const gate = gateAmong(kind, scheduled, all);
@@ -71,7 +73,7 @@ export function releaseReportOf(
   const { outcome } = rolling(fact, gate.message.slice(fact.length));
   return {
     ...report,
-    gate: { ...gate, stage: scheduled.step.stage === undefined ? undefined : state.stage },
+    gate: { ...gate, stage: scheduled.step.stage === undefined ? gate.stage : state.stage },
     outcome: isReleaseAtRest(gate) ? { state: "ready", reason: "Ready", message: outcome.message } : outcome,
   };
 }
@@ -114,20 +116,32 @@ function isBusy(kind: Kind, all: readonly ScheduledRelease[]): boolean {
   return gate === undefined || !isReleaseAtRest(gate);
 }
 
+/** The stop's own message has the first cause. Others may fail later, and those that return no longer show their failures. */
 function describeOwnStop(
   kind: Kind,
   state: ReleaseState,
-  stop: NonNullable<ReleaseState["stopped"]>,
+  { standings, returns }: ScheduledRelease,
   progress: string,
 ): ReconcileOutcome {
-  const [target, down] = [commandArgumentsOfKind(kind), state.down ?? []];
-  const skip = down.length > 0 && down.length <= 3 ? [remedy("SkipInstances", target, down.join(" --skip "))] : [];
-  // A consent or a repair outside the code starts no new check.
-  const commands =
-    stop.reason === "RevisionRejected"
-      ? `${remedy("Undo", target)}. To have this revision checked again, run: ${resumeCommand(kind)}`
-      : [remedy("Undo", target), resumeCommand(kind), ...skip].join(", or: ");
-  return stalled(stop.reason, `${stop.message} (${progress}). Apply corrected code, or run: ${commands}`);
+  const { reason = "RolloutStopped", message = "" } = state.stopped ?? {};
+  const isHarmed = (each: Standing): boolean =>
+    each.is === "failed" ? each.blame === "revision" : each.is === "moving" && each.awaited.some(isDown);
+  const harmed = standings.filter((each) => isHarmed(each) && !returns.has(each.tree)).map(({ tree }) => tree[0]);
+  const { text, command } = adviseOnStop(kind, state);
+  const sentences = [
+    `${message.replace(/\.$/, "")} (${progress}).`,
+    ...(harmed.length > 0 && harmed.length + returns.size > 1
+      ? [`Affected: ${listSome(memberKeysOf(harmed), ", ", 50)}.`]
+      : []),
+    ...describeTreeReturns(returns).slice(0, 3),
+    // A consent or a repair outside the code starts no new check.
+    reason === "RevisionRejected"
+      ? `Publish corrected code, or have this revision checked again: ${resumeCommand(kind)}`
+      : command === undefined
+        ? `${text}.`
+        : `${text}: ${command}`,
+  ];
+  return stalled(reason, sentences.join(" "));
 }
 
 function describeHalt(
@@ -153,7 +167,8 @@ function describeWork(kind: Kind, state: ReleaseState, { step, release, standing
   if (step.do === "check") return "checking the others";
   if (wait?.for === "gathering") return "waiting for the other revisions of its release";
   if (wait?.for === "firstLook") return "looking at the instances that have moved";
-  if (wait?.for === "return") return "waiting for the skipped instances to return";
+  if (wait?.for === "return")
+    return `waiting for the ${release.returns.size > 0 ? "broken" : "skipped"} instances to return`;
   if (wait?.for === "verification") {
     const names = new Set(wait.rounds.flatMap(({ verifications }) => verifications.map(({ name }) => name)));
     const when =

@@ -9,7 +9,6 @@ import type { Stop } from "../decide/step-types.ts";
 import type { Member } from "../decide/trees.ts";
 import type { MemberVerification } from "../decide/verification-results.ts";
 import type { Kind } from "../stored/kind.ts";
-import { podCauseIn } from "./pod-cause.ts";
 import { listMemberKeys } from "./words.ts";
 
 export const noProofMessage = "no instance has proved the revision, so it does not become stable";
@@ -19,24 +18,26 @@ export function describeStop(stop: Stop, { settings }: Release): string {
     case "stalled": {
       const first = stop.trees[0] as MovingStanding; // the one that has stalled
       const member = memberNamedByStop(first);
-      const [subject, { stall, trouble }] = [
-        subjectOf(first.stalled ?? member, member),
-        (first.stalled ?? member).instance,
-      ];
-      const pod = trouble?.reason === "Waiting" ? podCauseIn(trouble.message) : undefined;
-      return `${member.instance.key}: ${pod ? `${pod.reason}: ${subject}${trouble?.message}` : `${subject}${stall}`}`;
+      return describeDown(member, first.stalled ?? member);
     }
+    case "pod":
+      return describeDown(stop.member, stop.cause);
     case "late":
       return `${listMemberKeys(stop.trees.map(memberNamedByStop))}: not ready after ${stop.seconds} seconds${hiddenCauseOf(stop.trees)}`;
     case "outage":
       return describeOutage(stop.trees, `moved earlier and did not recover within ${settings.deadlineSeconds} seconds`);
     case "verification": {
       const { member, verification } = stop;
-      return `${member.instance.key}: ${subjectOf(verification.member, member)}${describeFailure(verification)}`;
+      return `${member.instance.key}: ${subjectOf(verification.member, member)}${describeFailedVerification(verification)}`;
     }
     case "lost":
       return `${noProofMessage}. Deleted, paused or held too early: ${listSome(stop.keys, ", ", 3)}`;
   }
+}
+
+function describeDown(member: Member, cause: Member): string {
+  const { reason = "Waiting", message = "it is not ready" } = cause.instance.trouble ?? {};
+  return `${member.instance.key}: ${subjectOf(cause, member)}${reason === "Waiting" ? "" : `${reason}: `}${message}`;
 }
 
 /** Says that `kind` waits for another kind. `cause` is the message of that kind's stop. */
@@ -46,7 +47,7 @@ export function describeHalted(kind: Kind, by: Kind, state: string, cause?: stri
   return cause === undefined ? `revision ${fact}` : `${cause.replace(/\.$/, "")}. Revision ${fact}`;
 }
 
-function describeFailure({ name, before, after }: MemberVerification): string {
+export function describeFailedVerification({ name, before, after }: MemberVerification): string {
   let fact = "passed before the move, and fails now";
   if (before === undefined) fact = "fails";
   else if (before.failure !== undefined) fact = "fails, as it did before the move, and has passed in no instance";
@@ -63,7 +64,9 @@ export function describeOutage(trees: readonly FailedStanding[], fact: string): 
   const keys = trees.map(({ member }) => member.instance.key);
   const [first] = trees;
   const said = `${listSome(keys, ", ", 3)} ${fact}`;
-  const trouble = first?.verification ? describeFailure(first.verification) : first?.cause.instance.trouble?.message;
+  const trouble = first?.verification
+    ? describeFailedVerification(first.verification)
+    : first?.cause.instance.trouble?.message;
   if (first === undefined || trouble === undefined) return said;
   const cause = subjectOf(first.cause, first.member) + trouble;
   return `${said}: ${keys.length > 1 ? `${keys[0]}: ` : ""}${shortenAroundRemedies(cause, 2_000).toWellFormed()}`;
@@ -83,6 +86,6 @@ export function hiddenCauseOf(trees: readonly MovingStanding[]): string {
 
 function subjectOf(cause: Member, member: Member): string {
   if (cause === member) return "";
-  const relation = member.ancestors.includes(cause) ? "nests it" : "is in its tree";
+  const relation = member.ancestors.includes(cause) ? "nests it" : "belongs to the same instance";
   return `${cause.kind.definition.spec.kind} ${cause.instance.key}, which ${relation}: `;
 }

@@ -1,6 +1,7 @@
 /** One row for each tree of a release. */
 
 import { byCodeUnit } from "@slipway/objects";
+import type { TreeReturn } from "../../definition/release-record.ts";
 import type { Standing } from "../decide/standing.ts";
 import type { JudgedTree } from "../decide/verdict.ts";
 import { treeVerdicts } from "../decide/verdict.ts";
@@ -10,6 +11,7 @@ import { describeGates } from "./forecast.ts";
 import { describeVerificationObstacle } from "./gates.ts";
 import { podCauseIn } from "./pod-cause.ts";
 import type { TreeRow } from "./release-view.ts";
+import { describeTreeReturn } from "./returns.ts";
 import { titleOfKind } from "./words.ts";
 
 const leftOutWords = {
@@ -23,18 +25,22 @@ const leftOutWords = {
 /** The rows of the trees, the most urgent first. Without `hasNamespaces`, the scheduler knows no stage and no window. */
 export function treeRowsOf(trees: readonly JudgedTree[], hasNamespaces: boolean): readonly TreeRow[] {
   const rows = trees.map((judged): TreeRow => {
-    const { standing, verdict, hasStages } = judged;
+    const { standing, verdict, hasStages, wayBack } = judged;
     const [{ kind, instance }] = standing.tree;
-    const verification = verificationOf(standing);
+    const hasReturned = wayBack !== undefined && wayBack.state !== "stays";
+    const verification = hasReturned ? verificationAfterReturn(wayBack) : verificationOf(standing);
     return {
       key: instance.key,
       kind: titleOfKind(kind),
       definition: kind.name,
       stage: hasStages && hasNamespaces ? standing.stage + 1 : undefined,
       standing: verdict,
+      ...(hasReturned && { harm: wayBack.harm }),
       // What has passed with the earlier code says nothing about the release.
       verification: verdict === "stable" && verification !== "failed" ? undefined : verification,
-      message: describeTrouble(judged) ?? describeWait(standing, hasNamespaces),
+      message: wayBack
+        ? `it ${describeTreeReturn(standing.tree, wayBack)}`
+        : (describeTrouble(judged) ?? describeWait(standing, hasNamespaces)),
     };
   });
   const rank = ({ standing }: TreeRow): number => treeVerdicts.indexOf(standing);
@@ -66,4 +72,9 @@ function verificationOf({ is, tree, round }: Standing): TreeRow["verification"] 
   if (results.some((each) => each?.failure !== undefined)) return "failed";
   if (is === "moving" || verificationsThatAre("open", round).length > 0) return "due";
   return results.every(isPassingResult) ? "passed" : "not run";
+}
+
+function verificationAfterReturn({ state, verifications }: TreeReturn): TreeRow["verification"] {
+  if (verifications.length === 0) return undefined;
+  return state === "returning" ? "due" : state === "recovered" ? "passed" : "failed";
 }

@@ -61,3 +61,7 @@ export function withdrawnMessage(kind: string, revision: string, latest: string 
       : `first remove its name from the KindDefinition's annotation ${withdrawnAnnotation}.`;
   return `revision ${revision} was withdrawn. Apply corrected code, or ${advice}`;
 }
+
+export function skipCommand(kind: Kind, members: readonly Member[]): string {
+  return remedy("SkipInstances", commandArgumentsOfKind(kind), memberKeysOf(members).join(" --skip "));
+}

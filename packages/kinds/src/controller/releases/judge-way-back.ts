@@ -1,0 +1,129 @@
+/** Renders the way back of a tree that a release has broken. Nobody looks at the result, so any doubt keeps the tree where it is. */
+
+import { shortName } from "@slipway/deploy/engine";
+import type { KubernetesObject, ObjectKey } from "@slipway/objects";
+import { formatGroupKind, formatObjectKey } from "@slipway/objects";
+import { refOf } from "@slipway/objects/cluster";
+import { keyOf } from "@slipway/objects/facts";
+import { appliedRevisionOf } from "../../instances/cause/pass-cause.ts";
+import type { InstanceController } from "../../instances/instance-controller.ts";
+import { listsAllChildren } from "../../instances/render/extent.ts";
+import { renderWithRevision } from "../../instances/unique/upcoming-values.ts";
+import type { PlannedConsequence } from "../../preview/instances/describe-plan.ts";
+import type { PossibleMigration } from "../../preview/instances/find-migrations.ts";
+import { findPossibleMigrations, mayHaveMigrated, workFormsIn } from "../../preview/instances/find-migrations.ts";
+import type { FindNestedKind, OpenedKind } from "../../preview/instances/preview.ts";
+import type { ReturnPreview } from "../../preview/instances/preview-return.ts";
+import { previewReturn } from "../../preview/instances/preview-return.ts";
+import { runsStable } from "../../release/decide/recovery.ts";
+import type { WayBack } from "../../release/decide/release.ts";
+import type { Member, Tree } from "../../release/decide/trees.ts";
+
+/** When a hindrance that may pass is judged again, in milliseconds. */
+const againMs = 10_000;
+
+/** Never rejects. `linked` has the controllers of the tree's kinds, and of all that those may nest. */
+export async function judgeWayBack(tree: Tree, linked: readonly InstanceController[], nowMs: number): Promise<WayBack> {
+  const untilMs = nowMs + againMs;
+  try {
+    const members = tree.flatMap((member) => {
+      const controller = linked.find(({ kind }) => kind.name === member.kind.name);
+      const object = controller?.kind.instances.get(member.instance.key);
+      return controller && object && !member.instance.isDeleted ? { member, controller, object } : [];
+    });
+    const earlier = await renderEarlier(members, linked);
+    const cost = earlier.previews.flatMap(({ consequences = [] }) => consequences).find(isTooCostly);
+    if (cost !== undefined) return { why: `going back has a cost under ${cost.topic}: ${cost.text}` };
+    const { failure, fault } = earlier.previews.find((each) => each.failure) ?? {};
+    if (failure !== undefined)
+      return {
+        why: `the earlier code would stall it with ${failure.reason}: ${failure.message}`,
+        ...(fault && { untilMs }),
+      };
+    if (earlier.gap !== undefined) throw new Error(earlier.gap);
+    const migration = await findMigration(members, earlier);
+    if (migration === undefined) return "safe";
+    if (migration.isRunning) return { why: `${migration.name} is running, and may be migrating its data`, untilMs };
+    return {
+      why: `${migration.name} has run in a form that the earlier revision does not have, and a migration cannot be taken back`,
+    };
+  } catch (error) {
+    return { why: `the way back cannot be rendered: ${error instanceof Error ? error.message : error}`, untilMs };
+  }
+}
+
+function isTooCostly({ topic, isRefused }: PlannedConsequence): boolean {
+  return topic === "Data" || topic === "Credentials" || isRefused === true;
+}
+
+interface LiveMember {
+  readonly member: Member;
+  readonly controller: InstanceController;
+  readonly object: KubernetesObject;
+}
+
+interface EarlierRender {
+  readonly previews: readonly ReturnPreview[];
+  /** The forms of the Jobs and hooks of each instance that the way back changes. */
+  readonly forms: ReadonlyMap<ObjectKey, readonly string[]>;
+  /** What a render lacks, so that some of its changes are not known. */
+  readonly gap: string | undefined;
+}
+
+async function renderEarlier(
+  members: readonly LiveMember[],
+  linked: readonly InstanceController[],
+): Promise<EarlierRender> {
+  const forms = new Map<ObjectKey, readonly string[]>();
+  const gaps: string[] = [];
+  const onPlan: OpenedKind["onPlan"] = (plan, { parent, rendered, secrets }) => {
+    forms.set(keyOf(parent.object), workFormsIn(plan));
+    if (rendered.needs !== undefined && appliedRevisionOf(parent.object) !== "")
+      gaps.push(secrets.mask(rendered.needs));
+  };
+  const findNested: FindNestedKind = async (ref) => {
+    const found = linked.find(({ kind }) => formatGroupKind(kind.state.definition.spec) === formatGroupKind(ref));
+    return (
+      found && {
+        kind: found.kind,
+        onPlan,
+        revisionFor: async () => found.assigned.revisions.get(found.assigned.stable),
+      }
+    );
+  };
+  const ahead = members.filter(({ member }) => !runsStable(member));
+  if (ahead[0] === undefined) throw new Error("its instances are gone");
+  const previews = await previewReturn(
+    ahead.map(({ object }) => object),
+    findNested,
+    ahead[0].controller.reader,
+  );
+  return { previews, forms, gap: previews.find(({ waits }) => waits)?.waits ?? gaps[0] };
+}
+
+/** A Job that is still running when its instance has stalled is taken to hang, and holds up nothing. */
+async function findMigration(
+  members: readonly LiveMember[],
+  { forms, previews }: EarlierRender,
+): Promise<PossibleMigration | undefined> {
+  const sinceMs = Math.min(
+    ...members.flatMap(({ member }) => (runsStable(member) ? [] : (member.instance.change?.move?.atMs ?? []))),
+  );
+  const deleted = previews
+    .flatMap(({ changes }) => changes)
+    .flatMap(({ action, ref }) => (action === "delete" ? formatObjectKey(ref) : []));
+  const going = members.flatMap(({ member, object }) => (deleted.includes(keyOf(object)) ? member : []));
+  const found: PossibleMigration[] = [];
+  for (const { member, controller, object } of members.filter((each) => mayHaveMigrated(each.object))) {
+    const goes = [member, ...member.ancestors].some((each) => going.includes(each));
+    const earlier = forms.get(keyOf(object)) ?? (goes || !runsStable(member) ? [] : undefined);
+    if (earlier === undefined) continue;
+    const revision = controller.assigned.revisions.get(appliedRevisionOf(object));
+    const context = revision && (await renderWithRevision(revision, object, controller.kind, controller.reader));
+    if (context === undefined || !listsAllChildren(context.rendered))
+      throw new Error(`it is not known which Jobs of ${shortName(refOf(object))} have run`);
+    const changed = findPossibleMigrations(context, sinceMs).filter(({ form }) => !earlier.includes(form));
+    found.push(...changed.filter(({ isRunning }) => !isRunning || member.instance.stall === undefined));
+  }
+  return found.find(({ isRunning }) => !isRunning) ?? found[0];
+}

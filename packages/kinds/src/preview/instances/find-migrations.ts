@@ -1,0 +1,96 @@
+/** Finds the Jobs and hooks that may have changed an instance's data in a way that its earlier code does not expect. */
+
+import type { Target } from "@slipway/deploy";
+import { jobSpecOf, refOfChild, shortName, stepsOf } from "@slipway/deploy/engine";
+import type { KubernetesObject, ObjectKey } from "@slipway/objects";
+import { findUses, memberAt, numberAt, objectAt } from "@slipway/objects";
+import { isCompleteJob, isJob, isVerification, keyOf } from "@slipway/objects/facts";
+import { digestOf } from "../../instances/cause/digests.ts";
+import type { PassContext } from "../../instances/context.ts";
+import { hookHasResult, withRunIds } from "../../instances/hooks/hook-ids.ts";
+import { isMarkOfAction } from "../../instances/render/action-marks.ts";
+import type { PreparedPass } from "../../instances/targets.ts";
+import { preparePass } from "../../instances/targets.ts";
+import { reportedActionRecordOf } from "../../record/action-record.ts";
+import { recordedChildren } from "../../record/children.ts";
+import { declaredHooksOf } from "../../record/declared-hooks.ts";
+import { storedHooksOf } from "../../record/stored-hooks.ts";
+
+type Render = Pick<PreparedPass, "targets" | "hooks" | "order">;
+
+/** A Job or an upgrade hook that has succeeded since a move, or may be about to. */
+export interface PossibleMigration {
+  readonly name: string;
+  readonly form: string;
+  readonly isRunning: boolean;
+}
+
+/** Whether an instance has anything that {@link findPossibleMigrations} could find, so that a render is needed. */
+export function mayHaveMigrated(instance: KubernetesObject): boolean {
+  return (
+    recordedChildren(instance).some((child) => isJob(refOfChild(child))) ||
+    declaredHooksOf(instance).some(({ events, actions }) => events.length > 0 || !actions.every(isVerification))
+  );
+}
+
+/** Looks through a render with the code that an instance runs. The records count, because a finished Job may be gone. */
+export function findPossibleMigrations(context: PassContext, sinceMs: number): readonly PossibleMigration[] {
+  const render = preparePass(context);
+  const isRecent = (time = ""): boolean => !(Date.parse(time) < Math.floor(sinceMs / 1000) * 1000);
+  const actionsOf = (target: Target): readonly string[] =>
+    context.rendered.actionMarks?.find((mark) => isMarkOfAction(mark, target))?.actions ?? [];
+  const doneActions = reportedActionRecordOf(context.parent.object)
+    .runs.filter(({ state, completionTime }) => state === "Succeeded" && isRecent(completionTime))
+    .map(({ action }) => action);
+  const doneHooks = findSucceededHooks(render, context);
+  return workIn(render).flatMap((target) => {
+    if (actionsOf(target).some(isVerification)) return [];
+    const live = context.cached.find((each) => keyOf(each) === target.key);
+    const isComplete =
+      live === undefined
+        ? context.recorded.get(target.key)?.completedSpec === jobSpecOf(target)
+        : isCompleteJob(live) && isRecent(live.metadata.creationTimestamp);
+    const hasSucceeded =
+      isComplete ||
+      doneHooks.has(target.key) ||
+      (isJob(target.ref) && actionsOf(target).some((each) => doneActions.includes(each)));
+    const isRunning = !hasSucceeded && (numberAt(live, "status", "ready") ?? 0) > 0;
+    const name = context.secrets.mask(shortName(target.ref));
+    return hasSucceeded || isRunning ? { name, form: formOf(target, render), isRunning } : [];
+  });
+}
+
+/** A move can cause several upgrades, and a hook that has succeeded in one of so many may fail in the last. */
+const recentUpgrades = 20;
+
+function findSucceededHooks({ hooks, order }: Render, { parent, revision }: PassContext): ReadonlySet<ObjectKey> {
+  const { record } = storedHooksOf(parent.object);
+  if (record?.revision !== revision.name) return new Set();
+  const steps = [...stepsOf("pre-upgrade", hooks, order), ...stepsOf("post-upgrade", hooks, order)];
+  const runs = Array.from({ length: Math.min(record.run, recentUpgrades) }, (_, age) =>
+    withRunIds(steps, { ...record, run: record.run - age }, parent),
+  );
+  const done = runs
+    .flat()
+    .filter(({ id, event }) => record.done.includes(id) || !record.phase.owed.some((each) => each === event));
+  return new Set(done.map(({ target }) => target.key));
+}
+
+/** The forms of all Jobs and hooks in a render. */
+export function workFormsIn(render: Render): readonly string[] {
+  return workIn(render).map((each) => formOf(each, render));
+}
+
+function workIn({ targets, hooks }: Render): readonly Target[] {
+  return [...targets.filter(({ ref }) => isJob(ref)), ...hooks.filter(hookHasResult)];
+}
+
+/** A hash of what a Job does. Its script may be in a ConfigMap, and neither its name nor its labels matter. */
+function formOf({ body }: Target, { targets, hooks }: Render): string {
+  const configMaps = [...targets, ...hooks].map((each) => each.body).filter(({ kind }) => kind === "ConfigMap");
+  const used = findUses([...configMaps, body]).flatMap(({ before }) => [
+    objectAt(before, "data"),
+    objectAt(before, "binaryData"),
+  ]);
+  return digestOf([memberAt(body, "spec", "template", "spec") ?? objectAt(body, "spec"), ...used]);
+}

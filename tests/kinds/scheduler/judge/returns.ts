@@ -1,0 +1,97 @@
+import type { Fleet, Tree } from "../fleet.ts";
+import type { KindName } from "../kinds.ts";
+import {
+  describeTree,
+  gateOf,
+  hasFailedAfterMove,
+  hasMigrated,
+  hasRegressed,
+  is,
+  isBroken,
+  isLeftOut,
+  isWithdrawn,
+  membersAhead,
+  publishedOf,
+  rootOf,
+  runs,
+  stableOf,
+  verifiersOf,
+  withdrawnOf,
+} from "../view.ts";
+import type { Fail, Judge } from "./rule.ts";
+
+/** A harmed tree returns by itself where it may, no other does, and nobody else meets the release until that tree has passed. */
+export function judgeReturns(fleet: Fleet, fail: Fail): Judge {
+  /** The trees that worked with the stable revisions, and have taken the code of one commit since. */
+  const mayReturn = new Set<Tree>();
+  /** The trees that have been down, or have failed a verification, since they left the stable revisions. */
+  const harmed = new Set<Tree>();
+  const skipped = new Set<string>();
+  /** By kind, the trees that have returned from it, and have not worked with its new code since. */
+  const owed = new Map(fleet.history.kinds.map((kind) => [kind, new Set<Tree>()]));
+  const fails = (tree: Tree) => isBroken(tree) || verifiersOf(tree).some(hasRegressed);
+  const isLatest = (kind: KindName, tree: Tree) =>
+    runs(tree.members.get(kind)?.object) === runs(fleet.definitionOf(kind));
+
+  function judgeReturn(kind: KindName, tree: Tree, former: string): void {
+    const definition = fleet.definitionOf(kind);
+    if (skipped.has(tree.key) || withdrawnOf(definition).includes(former)) return;
+    if (runs(definition) !== former || publishedOf(definition) !== former) return;
+    // reference/return-on-failure.md: "Only the instances that the release has broken return"
+    if (!fleet.history.returns || !harmed.has(tree) || fleet.codeOf(former).migrates)
+      fail("only a harmed tree returns, and only where it may", `${tree.key} leaves ${former}`);
+    owed.get(kind)?.add(tree);
+  }
+
+  function judgeMove(kind: KindName, tree: Tree, revision: string): void {
+    const waiting = owed.get(kind) ?? new Set();
+    if (waiting.has(tree) || harmed.has(tree)) return;
+    for (const other of waiting) {
+      const hasPassed = isLatest(kind, other) && !fails(other);
+      // reference/return-on-failure.md: "nobody else moves until it has passed"
+      if (!hasPassed && fleet.trees.has(other.key) && !skipped.has(other.key))
+        fail("a tree that has returned passes first", `${tree.key} gets ${revision} before ${describeTree(other)}`);
+    }
+    waiting.clear();
+  }
+
+  return {
+    before(step) {
+      if ("tree" in step) mayReturn.delete(fleet.trees.get(step.tree) as Tree);
+      if (step.do === "commit" || step.do === "undo" || step.do === "hold") mayReturn.clear();
+      if (step.do === "resume") for (const key of step.skip ?? []) skipped.add(key);
+    },
+    definitionChanged(kind) {
+      const definition = fleet.definitionOf(kind);
+      if (stableOf(definition) === runs(definition)) owed.get(kind)?.clear();
+    },
+    instanceChanged({ kind, tree, object }, before) {
+      const [revision, former, stable] = [runs(object), runs(before), stableOf(fleet.definitionOf(kind))];
+      if (revision && former && revision !== former) {
+        const wasReady =
+          is("Ready", before) &&
+          [...tree.members.values()].every((each) => each.kind === kind || is("Ready", each.object));
+        if (former === stable && membersAhead(tree, fleet).length === 1 && wasReady && !hasFailedAfterMove(tree)) {
+          mayReturn.add(tree);
+          harmed.delete(tree);
+        }
+        if (revision === stable) judgeReturn(kind, tree, former);
+        else judgeMove(kind, tree, revision);
+      }
+      if (isBroken(tree) || hasFailedAfterMove(tree) || is("Stalled", rootOf(tree))) harmed.add(tree);
+    },
+    atRest() {
+      for (const tree of fleet.history.returns ? mayReturn : []) {
+        const definitions = membersAhead(tree, fleet).map(({ kind }) => fleet.definitionOf(kind));
+        const together = definitions[0]?.status.rollout.release.revisions ?? [];
+        const isOneRelease =
+          definitions.length > 0 && definitions.every((each) => together.includes(runs(each)) && !isWithdrawn(each));
+        // A pause can leave a tree halfway through its turn, and no stop follows.
+        if (definitions.some((each) => gateOf(each) === "Paused")) continue;
+        // reference/return-on-failure.md: "returns to the stable revisions without a command"
+        if (isOneRelease && fails(tree) && !isLeftOut(tree, fleet) && !hasMigrated(tree, fleet))
+          fail("a harmed tree returns", describeTree(tree));
+      }
+    },
+  };
+}
