@@ -121,5 +121,5 @@ test("a command fails if its revision is replaced", async () => {
   await untilWatched("Stack");
   write(3);
   await run("apply kinds --yes --no-wait");
-  expect(await resuming).toMatch(/was replaced by stacks-\w+ before its rollout was complete/);
+  expect(await resuming).toMatch(/was replaced by stacks-\w+ before its release was complete/);
 });

@@ -127,11 +127,11 @@ export const pastBugs: readonly WrittenHistory[] = [
     ],
     reaches: [
       "STEP rename",
-      "!no instance has proved",
+      "!no instance has passed",
       "writes: patch Deployment east/a",
-      "!no instance has proved",
+      "!no instance has passed",
       "True Ready: 0 of 1 instances",
-      "!no instance has proved",
+      "!no instance has passed",
     ],
   },
   {
@@ -197,7 +197,7 @@ export const pastBugs: readonly WrittenHistory[] = [
       ["release in stages", { release: 122, flaw: "crashes" }, 40_000],
       ["window", { namespace: "west", inMinutes: 1 }, 60],
     ],
-    reaches: ["waits for the rollout of the linked kind App, which is stopped", "STEP window", "!patch Vault west/c"],
+    reaches: ["waits for the release of the linked kind App, which is stopped", "STEP window", "!patch Vault west/c"],
   },
   {
     name: "an action's Job that a foreground deletion has collected while no controller ran is not created again",
@@ -229,10 +229,10 @@ export const pastBugs: readonly WrittenHistory[] = [
     reaches: [
       "STEP rename",
       "!All children are ready",
-      "no instance has proved",
+      "no instance has passed",
       "All children are ready",
       "True Ready: 0 of 1 instances",
-      "!no instance has proved",
+      "!no instance has passed",
     ],
   },
   {
@@ -252,9 +252,9 @@ export const pastBugs: readonly WrittenHistory[] = [
       "waiting for east/a, west/a to be ready",
       "!All children are ready",
       "Unknown Paused",
-      "!no instance has proved",
+      "!no instance has passed",
       "True Ready: 1 of 2 instances",
-      "!no instance has proved",
+      "!no instance has passed",
     ],
   },
   {
@@ -431,7 +431,7 @@ export const pastBugs: readonly WrittenHistory[] = [
       ["pause", { at, isPaused: true }, 6_000],
       ["release both kinds", { isInnerFirst: true, gapMs: 0 }, 0],
     ],
-    reaches: ["STEP release both kinds", "no instance has proved", "the controller starts", "!the controller writes"],
+    reaches: ["STEP release both kinds", "no instance has passed", "the controller starts", "!the controller writes"],
   },
   ...[false, true].map(
     (isAskedAgain): WrittenHistory => ({

@@ -82,7 +82,7 @@ export async function runResume(name: string, flags: RolloutFlags, host: CliHost
   const changes = await resumeKind(name, flags, await asDecider(client, host));
   const without = skip.length === 0 ? "" : ` without ${listSome(skip)}`;
   for (const { kind, revision } of changes)
-    host.stdout.write(`${kind}: the rollout of revision ${revision} goes on${without}\n`);
+    host.stdout.write(`${kind}: the release of revision ${revision} goes on${without}\n`);
   return await follow(changes, flags, client, host);
 }
 
@@ -112,7 +112,7 @@ export async function runPause(
   const kinds = await pauseKind(name, flags, await asDecider(client, host));
   const target = `${kinds[0]}${kinds.length > 1 ? " --release" : ""}`;
   host.stdout.write(
-    `${kinds.join(", ")}: the rollout is paused, so no further wave begins. To go on: ${remedy("Resume", target)}\n`,
+    `${kinds.join(", ")}: the release is paused, so no further wave begins. To go on: ${remedy("Resume", target)}\n`,
   );
   return exitCodes.success;
 }

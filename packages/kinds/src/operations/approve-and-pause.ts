@@ -36,7 +36,7 @@ export async function approveKind(
     .map((each) => definitionStatusOf(each).rollout?.gate)
     .find((each) => each?.reason === "Approval");
   if (gate && !now && declaring.every((kind) => covered.every((each) => nextApproval(kind, each) === undefined))) {
-    const fact = `${definition.spec.kind} declares no stage that needs approval. The rollout's ${gate.message}`;
+    const fact = `${definition.spec.kind} declares no stage that needs approval. The release's ${gate.message}`;
     throw new SlipwayError(`KindDefinition/${nameOfDefinition(definition)}: ${fact}`, { code: "USAGE" });
   }
   // A tree that waits for its window gets all the stable revisions that it lacks.

@@ -94,7 +94,7 @@ export async function resumeRollout(
   if (present === undefined || isDoubtful) await refuseBehindStop(definition, client, signal);
   if (present === undefined) {
     const { gate } = definitionStatusOf(definition).rollout ?? {};
-    refuse(definition, `no rollout is stopped or withdrawn${gate ? `; ${gate.message}` : "."}`);
+    refuse(definition, `no release is stopped or withdrawn${gate ? `; ${gate.message}` : "."}`);
   }
   const { revision } = present;
   const rollout = statusAfterResume(present, skip, awaitsProof(definition));
@@ -121,7 +121,7 @@ async function refuseBehindStop(definition: KubernetesObject, client: KubeClient
   const other = !gate && waitsFor && (await client.get({ ...refOf(definition), name: waitsFor }, { signal }));
   if (!other || ["Withdrawn", "Complete"].includes(kindPhaseOf(other))) return;
   const relation = textsAt(definition, "spec", "creates").includes(waitsFor) ? "nested" : "linked";
-  const fact = `its rollout waits for that of the ${relation} kind ${textAt(other, "spec", "kind")}`;
+  const fact = `its release waits for that of the ${relation} kind ${textAt(other, "spec", "kind")}`;
   refuse(definition, `${fact}. Fix, resume or undo that first.`);
 }
 
@@ -192,7 +192,7 @@ function assertApprovable(definition: KindDefinition, revision: string | undefin
   )
     refuse(
       definition,
-      `the rollout of revision ${present.revision} is stopped, so it cannot be approved. To see why: slipway kinds status ${definition.spec.kind}`,
+      `the release of revision ${present.revision} is stopped, so it cannot be approved. To see why: slipway kinds status ${definition.spec.kind}`,
     );
 }
 

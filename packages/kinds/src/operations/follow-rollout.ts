@@ -60,7 +60,7 @@ export async function followRollout(
         return {};
       const before = step === "" ? "" : ` Its last state: ${last}`;
       return {
-        failure: `revision ${revision} was replaced by ${status.revision} before its rollout was complete.${before}`,
+        failure: `revision ${revision} was replaced by ${status.revision} before its release was complete.${before}`,
       };
     }
     const awaited = status.rollout?.gate?.kind ?? status.rollout?.waitsFor ?? "";
@@ -98,10 +98,10 @@ export async function followRollout(
       await whenDefinitionsSeen(options.publishedWith ?? [], client, signal);
       return watchDefinition(metadata.name ?? "", client, signal, decide);
     });
-    return ended === undefined ? `timed out: ${last}. The rollout goes on without this command.` : ended.failure;
+    return ended === undefined ? `timed out: ${last}. The release goes on without this command.` : ended.failure;
   } catch (error) {
     if (options.signal.aborted) {
-      onProgress(`${spec.kind}: the rollout goes on. To go back: ${remedy("Undo", target)}`);
+      onProgress(`${spec.kind}: the release goes on. To go back: ${remedy("Undo", target)}`);
     }
     if (SlipwayError.isSlipwayError(error) && error.code === "NO_CONTROLLER") return error.message;
     throw error;

@@ -84,7 +84,8 @@ export async function previewUndo(
 }
 
 const keptData = "it keeps its children as they are, because the earlier code would unmount a claim";
-const stalledTree = "the earlier code would stall its tree, which stays as it is until slipway rollback or a fix";
+const stalledTree =
+  "the earlier code would stall it or an instance that it nests, so it stays as it is until slipway rollback or a fix";
 
 /** Whether a failed return keeps the whole tree as it is. An instance that would lose a claim stays by itself. */
 function stalls({ failure, consequences = [] }: InstancePreview): boolean {

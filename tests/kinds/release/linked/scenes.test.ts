@@ -82,7 +82,7 @@ describe("the order", () => {
     await using platform = await start({ Store: staged, Front: staged });
     await after(platform, platform.publish({ Store: 1 }));
     expect(await after(platform, platform.publish({ Shop: 2 }))).toBe("102 000 000");
-    expect(platform.says("Shop")).toMatch(/^Ready.*waiting for the rollout of Store in namespace bank/);
+    expect(platform.says("Shop")).toMatch(/^Ready.*waiting for the release of Store in namespace bank/);
     await after(platform, platform.publish({ Front: 3 }));
     expect(await after(platform, platform.run("approve Store"))).toBe("132 102 102");
   });
@@ -266,7 +266,7 @@ describe("a bad release reaches no second tenant", () => {
     for (const codes of [{ Store: 1 }, { Shop: 2 }, { Store: { release: 3, flaw: "crashes" } }] as const)
       await after(platform, platform.publish(codes));
     await after(platform, platform.run("undo Store"));
-    expect(platform.says("Shop")).toContain("waits for the rollout of the nested kind Store, which is withdrawn");
+    expect(platform.says("Shop")).toContain("waits for the release of the nested kind Store, which is withdrawn");
   });
 
   test("and --skip names a tree by its root, which has no new revision", async () => {

@@ -103,7 +103,8 @@ function findSkippedHooks({ tree, target }: BehindStanding, findPreview: FindPre
   const running = target.lagging
     .flatMap((each) => findPreview(each)?.hooks ?? [])
     .map(({ ref }) => `${ref.kind}/${ref.name}`);
-  const fact = "will not run, because the release changes another part of its tree. A Job with verify(job) would";
+  const fact =
+    "will not run, because the release changes another of the nested instances. A Job with verify(job) would";
   return tree
     .filter((member) => !(target.lagging.includes(member) && isAffected(member)))
     .flatMap((member) =>

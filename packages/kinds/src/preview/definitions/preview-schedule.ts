@@ -121,7 +121,7 @@ function asPublished(
 }
 
 function scheduleOf(kind: Kind, scheduled: ScheduledRelease, hasNamespaces: boolean): PreviewedSchedule | undefined {
-  const paused = kind.state.paused === undefined ? [] : [`The rollout is paused. To go on: ${resumeCommand(kind)}`];
+  const paused = kind.state.paused === undefined ? [] : [`The release is paused. To go on: ${resumeCommand(kind)}`];
   if (!hasNamespaces)
     return {
       stages: [],

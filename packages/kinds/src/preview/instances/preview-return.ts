@@ -63,7 +63,10 @@ export async function previewReturn(
     const mayGetName =
       failure.reason === "NotOwned" && changes.some(({ action }) => action === "delete" || action === "keep");
     if (others.mayPass || mayGetName)
-      previews.set(instance, { ...found, waits: `it needs the rest of its tree to return first: ${failure.message}` });
+      previews.set(instance, {
+        ...found,
+        waits: `it needs the other nested instances to return first: ${failure.message}`,
+      });
   }
   return [...previews.values()];
 }

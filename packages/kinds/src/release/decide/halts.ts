@@ -9,7 +9,7 @@ export interface Halt {
   readonly for: "halt";
   /** The kind on which a person has to act. */
   readonly by: Kind;
-  readonly state: "stopped" | "refused" | "withdrawn" | "halted by an undo";
+  readonly state: "stopped" | "refused" | "withdrawn" | "stopped by an undo";
 }
 
 export interface Pause {
@@ -33,7 +33,7 @@ export function findHalt(release: Release): Halt | undefined {
   const stopped = concerning(release).find(isKindStopped);
   if (stopped !== undefined) return { do: "wait", for: "halt", by: stopped, state: "stopped" };
   const halted = release.activeKinds.find((each) => findUndoneKinds(each, release).length > 0);
-  return halted && { do: "wait", for: "halt", by: halted, state: "halted by an undo" };
+  return halted && { do: "wait", for: "halt", by: halted, state: "stopped by an undo" };
 }
 
 /** The kinds whose undo halts `kind`, which then needs its own `resume`. */

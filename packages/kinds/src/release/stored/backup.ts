@@ -96,6 +96,6 @@ export function statusAfterRestore(record: RolloutRecord, published: string): De
       ? { ...record.rollout, gate: undefined }
       : statusOfNewRevision(published, record.rollout, stable);
   if (stable === published || rollout.stopped !== undefined) return { revision, completedRevisions, rollout };
-  const message = "the kind was restored before this rollout was complete. Resume it once the instances are ready";
+  const message = "the kind was restored before this release was complete. Resume it once the instances are ready";
   return { revision, completedRevisions, rollout: { ...rollout, stopped: { reason: "RolloutStopped", message } } };
 }

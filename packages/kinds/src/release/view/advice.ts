@@ -46,7 +46,7 @@ export function adviseOnRelease(
   if (phase === "Stopped" && by !== undefined) {
     const other = storedStopOf(by);
     const why = { text: "To see why", command: `slipway kinds status ${titleOfKind(by)}` };
-    const message = describeHalted(lead, by, other ? "stopped" : "halted", other?.message);
+    const message = describeHalted(lead, by, other ? "stopped" : "held up", other?.message);
     return { message, next: other ? adviseOnStop(by) : why };
   }
   if (phase === "Withdrawn") {

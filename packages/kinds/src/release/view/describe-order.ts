@@ -38,13 +38,13 @@ export function describeKindOrder(
       `This is two releases, because ${list(retiring)} retires a field that is still set: first ${list(first)} through all stages, and then ${list(rest)}.`,
     );
   if (rest.length > 1)
-    notes.push(`The release moves tree by tree, and within each in this order: ${list(rest, ", ")}.`);
+    notes.push(`The release moves instance by instance, and within each in this order: ${list(rest, ", ")}.`);
   const declared = orders.filter(({ isDeclared, earlier }) => isDeclared && rest.includes(earlier));
   for (const order of rest.flatMap((kind) => declared.filter(({ later }) => later === kind))) {
     const [later, earlier] = [order.later, order.earlier].map(titleOfKind);
     notes.push(
       isCyclic(order)
-        ? `Warning: the dependency of ${later} on ${earlier} is ignored in a tree that also has the opposite one, because the orders form a cycle.`
+        ? `Warning: the dependency of ${later} on ${earlier} is ignored in an instance that also has the opposite one, because the orders form a cycle.`
         : `${later} rolls out after ${earlier}, on which it depends.`,
     );
   }

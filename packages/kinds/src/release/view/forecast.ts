@@ -71,7 +71,7 @@ export function planStages(kind: Kind, { release, standings }: ScheduledRelease)
   if (!settings.hasStages && stages.every(({ later }) => later.length === 0)) return [];
   const urgent = inWaves(behind.filter(({ target }) => target.isUrgent));
   const first = {
-    title: "at once, to leave an abandoned revision",
+    title: "at once, to leave a revision that was never completed",
     needsApproval: false,
     waitSeconds: 0,
     ...urgent,
@@ -95,7 +95,7 @@ export function findUnprovableStages(
     if (members.length === 0 || trees.some(canProve) || !standings.some((each) => each.stage > index && canProve(each)))
       return [];
     const fact = `its instances are paused, held, not ready or left unchanged: ${listMemberKeys(members)}`;
-    return `Warning: ${stageTitleOf(stage, index)} proves nothing, because ${fact}. A later stage is the first to try the revision.`;
+    return `Warning: ${stageTitleOf(stage, index)} is passed over, because ${fact}. A later stage is the first to try the revision.`;
   });
 }
 
@@ -111,7 +111,7 @@ export function describeDueTimes(
   for (const each of scheduled.standings) {
     if (each.is !== "behind" || each.target.isUrgent) continue;
     const isLater = each.stage >= (status.stage ?? (status.stages === undefined ? 1 : Infinity));
-    const conditions = isPaused ? ["once the paused rollout is resumed"] : [];
+    const conditions = isPaused ? ["once the paused release is resumed"] : [];
     if (isLater) conditions.push(`in stage ${each.stage + 1}`);
     if (isLater && status.gate?.until !== undefined) conditions.push(`not before ${status.gate.until}`);
     conditions.push(...describeGates(each));

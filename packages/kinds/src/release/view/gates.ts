@@ -52,7 +52,7 @@ export function gateOfStep(kind: Kind, scheduled: ScheduledRelease, isBusy: IsRe
     case "pause":
       return {
         reason: "Paused",
-        message: `the rollout is paused. To go on: ${resumeCommand(step.by)}`,
+        message: `the release is paused. To go on: ${resumeCommand(step.by)}`,
         kind: step.by.name,
       };
     case "gates":
@@ -96,7 +96,7 @@ export function gateOfStep(kind: Kind, scheduled: ScheduledRelease, isBusy: IsRe
       const owed = `${step.areDeleted ? "Deleted too early" : why}: ${listSome(step.keys, ", ", 3)}`;
       return {
         reason: "Proof",
-        message: `${subject}${noProofMessage}. ${owed}. To do without proof: ${resumeCommand(step.kind)}`,
+        message: `${subject}${noProofMessage}. ${owed}. To go on untried: ${resumeCommand(step.kind)}`,
       };
     }
     case "retry": {
@@ -149,7 +149,7 @@ function gateOfTrees(
     }
     case "pause": {
       const name = titleOfKind(gate.kind);
-      const message = `the rollouts of ${name} are paused, and so are those of what it nests. To go on: ${remedy("Resume", name)}`;
+      const message = `the releases of ${name} are paused, and so are those of what it nests. To go on: ${remedy("Resume", name)}`;
       return { reason: "Paused", message, kind: gate.kind.name };
     }
     case "release":
@@ -193,7 +193,7 @@ export function splitGateMessage(message: string): { readonly fact: string; read
 }
 
 function gateBehind(kind: Kind, place: string, isBusy: IsReleaseBusy): RolloutGate {
-  const message = `waiting for the rollout of ${titleOfKind(kind)}${place}. To see why: slipway kinds status ${titleOfKind(kind)}`;
+  const message = `waiting for the release of ${titleOfKind(kind)}${place}. To see why: slipway kinds status ${titleOfKind(kind)}`;
   return { reason: "Kind", message, kind: kind.name, isBrief: isBusy(kind) };
 }
 

@@ -62,7 +62,7 @@ export function releaseReportOf(
   const halt = undone ? ({ by: undone, state: "withdrawn" } as const) : haltOf(scheduled);
   const fix = halt?.state === "stopped" ? findFix(halt.by, all) : undefined;
   if (fix !== undefined)
-    return rolling(`waiting to see whether revision ${fix.latest} fixes what has stopped the rollout`);
+    return rolling(`waiting to see whether revision ${fix.latest} fixes what has stopped the release`);
   const isGathering = scheduled.release.arrival?.for === "gathering"; // the new revision will end the stop
   if (state.stopped && !isGathering) return { ...report, outcome: describeOwnStop(kind, state, scheduled, progress) };
   if (halt !== undefined) return { ...report, waitsFor: halt.by.name, outcome: describeHalt(kind, halt, scheduled) };

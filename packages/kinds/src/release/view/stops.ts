@@ -11,7 +11,7 @@ import type { MemberVerification } from "../decide/verification-results.ts";
 import type { Kind } from "../stored/kind.ts";
 import { listMemberKeys } from "./words.ts";
 
-export const noProofMessage = "no instance has proved the revision, so it does not become stable";
+export const noProofMessage = "no instance has passed with the revision, so it does not become stable";
 
 export function describeStop(stop: Stop, { settings }: Release): string {
   switch (stop.why) {
@@ -36,14 +36,15 @@ export function describeStop(stop: Stop, { settings }: Release): string {
 }
 
 function describeDown(member: Member, cause: Member): string {
-  const { reason = "Waiting", message = "it is not ready" } = cause.instance.trouble ?? {};
-  return `${member.instance.key}: ${subjectOf(cause, member)}${reason === "Waiting" ? "" : `${reason}: `}${message}`;
+  const { stall, trouble } = cause.instance;
+  const why = trouble?.reason === "Waiting" ? trouble.message : (stall ?? "it is not ready");
+  return `${member.instance.key}: ${subjectOf(cause, member)}${why}`;
 }
 
 /** Says that `kind` waits for another kind. `cause` is the message of that kind's stop. */
 export function describeHalted(kind: Kind, by: Kind, state: string, cause?: string): string {
   const other = `the ${kind.nested.includes(by.name) ? "nested" : "linked"} kind ${by.definition.spec.kind}`;
-  const fact = `${kind.latest} waits for the rollout of ${other}, which is ${state}`;
+  const fact = `${kind.latest} waits for the release of ${other}, which is ${state}`;
   return cause === undefined ? `revision ${fact}` : `${cause.replace(/\.$/, "")}. Revision ${fact}`;
 }
 
@@ -55,7 +56,7 @@ export function describeFailedVerification({ name, before, after }: MemberVerifi
 }
 
 export function describePostponedVerification({ name, member, postponed }: MemberVerification): string {
-  const why = postponed?.why.replace(/\.$/, "") ?? "an action is running in its tree";
+  const why = postponed?.why.replace(/\.$/, "") ?? "an action is running";
   return `a result of ${name} of ${member.kind.definition.spec.kind} ${member.instance.key}: ${why}`;
 }
 

@@ -57,7 +57,7 @@ export function resumeCommand(kind: Kind): string {
 export function withdrawnMessage(kind: string, revision: string, latest: string = revision): string {
   const advice =
     revision === latest
-      ? `roll it out again with: ${remedy("Resume", kind)}`
+      ? `release it again with: ${remedy("Resume", kind)}`
       : `first remove its name from the KindDefinition's annotation ${withdrawnAnnotation}.`;
   return `revision ${revision} was withdrawn. Apply corrected code, or ${advice}`;
 }
