@@ -10,8 +10,11 @@ databaseMemory: 1Gi
 # Slipway knows only the hosts of instances. List the others, such as that of the dashboard, so that no tenant can take them.
 # reservedHosts: [dashboard.example.com]
 
-# A release asks each WebApp through its host name. If pods cannot reach the cluster's public addresses, this asks the Service instead.
+# A release asks each WebApp through its Service and its host name. If pods cannot reach the cluster's public addresses, this leaves the host out.
 # verifyPublicAddress: false
+
+# With a Prometheus, a release also stops if a tenant's real requests fail. Tenants' pods must reach it, so read README.md first.
+# prometheus: { url: "http://prometheus.monitoring:9090" }
 
 # The tag postgres:17 follows Debian's releases, and a new one can sort text differently, which breaks indexes. Pin one here.
 # postgresTagSuffix: -trixie

@@ -1,7 +1,7 @@
 # The config of the kinds in staging. Each kind takes the keys that it declares.
 databaseMemory: 256Mi
 
-# A release asks each WebApp through its host name. If pods cannot reach the cluster's public addresses, this asks the Service instead.
+# A release asks each WebApp through its Service and its host name. If pods cannot reach the cluster's public addresses, this leaves the host out.
 # verifyPublicAddress: false
 
 # The tag postgres:17 follows Debian's releases, and a new one can sort text differently, which breaks indexes. Pin one here.

@@ -14,7 +14,8 @@ import { nameOfAtMost } from "./lib/name.ts";
 import { fixedUserIds } from "./lib/restricted.ts";
 import { spreadOut } from "./lib/spread.ts";
 import { webAppSpec } from "./specs/web-app.ts";
-import { requestJob } from "./verify/jobs.ts";
+import { requestJob, trafficJob } from "./verify/jobs.ts";
+import { prometheusConfig } from "./verify/prometheus.ts";
 
 export default defineKind({
   apiVersion: "platform.example/v1",
@@ -29,6 +30,7 @@ export default defineKind({
     gateway: gatewayConfig.optional(),
     reservedHosts: z.array(z.string()).default([]),
     verifyPublicAddress: z.boolean().default(true),
+    prometheus: prometheusConfig.optional(),
     fixedUserIds,
   }),
   status: z.object({ url: z.string().optional() }),
@@ -98,6 +100,10 @@ export default defineKind({
     verify(new Job(chart, "request", { metadata: { name: `${name}-http` }, spec: request }));
     if (host === undefined) return { url: `http://${name}.${namespace}.svc` };
     if (reservedHosts.includes(host)) throw new Error(`spec.host: the platform has reserved ${host}. Choose another.`);
+    if (config.prometheus !== undefined) {
+      const traffic = trafficJob(config.prometheus, { namespace, service: name, port }, config.fixedUserIds);
+      verify(new Job(chart, "traffic", { metadata: { name: `${name}-5xx` }, spec: traffic }));
+    }
     if (gateway !== undefined) {
       unique(httpRoute(chart, metadata, host, gateway), "host", host);
       return { url };

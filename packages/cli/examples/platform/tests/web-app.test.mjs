@@ -35,6 +35,15 @@ test("a release asks for the tenant's path at the public address, unless the con
   assert.equal(await requestOf(spec, { verifyPublicAddress: false }), "http://shop/orders");
 });
 
+test("with a Prometheus, a release also judges the real requests of a host", async () => {
+  const renderWith = (url) =>
+    render("web-app.ts", { image, host: "shop.example.com" }, { config: { prometheus: { url } } });
+  const { children } = await renderWith("http://prometheus:9090");
+  const { env } = children.find(({ metadata }) => metadata.name === "shop-5xx").spec.template.spec.containers[0];
+  assert.match(env.find(({ name }) => name === "REQUESTS").value, /\{service="[-a-z]+-shop-http@kubernetes"\}$/);
+  await assert.rejects(renderWith("http://user:secret@prometheus:9090"), /prometheus\.url/);
+});
+
 test("a host name gets a certificate where the environment names an issuer", async () => {
   const config = { clusterIssuer: "letsencrypt" };
   const { child, status } = await render("web-app.ts", { image, host: "shop.example.com" }, { config });

@@ -1,11 +1,13 @@
 /** The Jobs that try an instance as its users do, before and after each release of the platform. They run the scripts of this folder. */
-import type { JobSpec } from "../imports/batch-v1.ts";
-import type { EnvFromSource } from "../imports/core-v1.ts";
+import type { JobSpec, PodFailurePolicyRule } from "../imports/batch-v1.ts";
+import type { EnvFromSource, PodSpec } from "../imports/core-v1.ts";
 import { jobSpecOf } from "../lib/job-spec.ts";
 import { restricted } from "../lib/restricted.ts";
 import login from "./login.sh";
+import { type Backend, type Prometheus, selectorOf } from "./prometheus.ts";
 import request from "./request.sh";
 import store from "./store.sh";
+import traffic from "./traffic.sh";
 
 type Client = { readonly image: string; readonly user?: number | undefined };
 
@@ -18,29 +20,45 @@ const curlOf = (fixedUserIds: boolean): Client => ({
 const resources = { requests: { cpu: "50m", memory: "64Mi" }, limits: { cpu: "200m", memory: "128Mi" } };
 
 /** Tenants' text goes into `variables`, and never into the script. The pod has no label that a Service selects. */
-function jobOf(
+function podOf(
   { image, user }: Client,
   script: string,
   variables: Record<string, string>,
   envFrom?: EnvFromSource[],
-): JobSpec {
+): PodSpec {
   // Kubernetes would expand $(NAME) in a value.
   const env = Object.entries(variables).map(([name, value]) => ({ name, value: value.replaceAll("$", () => "$$") }));
   const command = ["sh", "-euc", script];
   const containers = [{ name: "client", image, command, env, envFrom, resources, securityContext: restricted(user) }];
-  return jobSpecOf(2, { automountServiceAccountToken: false, enableServiceLinks: false, containers });
+  return { automountServiceAccountToken: false, enableServiceLinks: false, containers };
 }
+
+/** A script that weighs many requests exits with 1 once it is sure. Another attempt would only keep a harmed tenant waiting. */
+const verdict: PodFailurePolicyRule = {
+  action: "FailJob",
+  onExitCodes: { containerName: "client", operator: "In", values: [1] },
+};
 
 type Page = { readonly service: string; readonly path: string; readonly host?: string; readonly publicUrl?: string };
 
 export function requestJob({ service, path, host = service, publicUrl = "" }: Page, fixedUserIds: boolean): JobSpec {
   const variables = { SERVICE_URL: `http://${service}`, PUBLIC_URL: publicUrl, HOST: host, VERIFY_PATH: path };
-  return jobOf(curlOf(fixedUserIds), request, variables);
+  return jobSpecOf(3, podOf(curlOf(fixedUserIds), request, variables), verdict);
+}
+
+export function trafficJob(prometheus: Prometheus, backend: Backend, fixedUserIds: boolean): JobSpec {
+  const variables = {
+    PROMETHEUS_URL: prometheus.url,
+    REQUESTS: selectorOf(prometheus, backend),
+    STATUS_LABEL: prometheus.statusLabel,
+    TOLERATED_SHARE: `${prometheus.toleratedShare}`,
+  };
+  return jobSpecOf(2, podOf(curlOf(fixedUserIds), traffic, variables), verdict);
 }
 
 /** The credentials are in the Secret of the server's name. */
 export const loginJob = (server: Client & { readonly name: string }, host: string): JobSpec =>
-  jobOf(server, login, { HOST: host }, [{ secretRef: { name: server.name } }]);
+  jobSpecOf(2, podOf(server, login, { HOST: host }, [{ secretRef: { name: server.name } }]));
 
 export const storeJob = (address: string, fixedUserIds: boolean): JobSpec =>
-  jobOf(curlOf(fixedUserIds), store, { ADDRESS: address });
+  jobSpecOf(2, podOf(curlOf(fixedUserIds), store, { ADDRESS: address }));

@@ -1,54 +1,110 @@
-# Asks for VERIFY_PATH as a visitor would: at PUBLIC_URL if there is one, and otherwise at SERVICE_URL.
+# Asks the application for VERIFY_PATH at SERVICE_URL, and then tries the way to it from PUBLIC_URL, if there is one.
+# Exit code 1 is a verdict. After exit code 2, the Job tries again.
 cd "$(mktemp -d)"
 fail() { printf '%s\n' "$@" >&2; exit 1; }
-# Sets status, which is 000 without a whole answer, and the target of a redirect. The answer goes into the file body.
-ask() {
-  : >body
-  result=$(curl -gsS --max-time 10 -b cookies -c cookies -o body -w '%{http_code} %{redirect_url}' "$@" 2>error) || result="000 "
-  status=${result%% *} target=${result#* }
+ask() { curl -gs --connect-timeout 3 --max-time 10 -b cookies -c cookies "$@" || true; }
+
+# Sends five requests for $url, each on a connection of its own, so that they reach several pods.
+ask_five() {
+  for _ in 1 2 3 4 5; do set -- "$@" -o /dev/null "$url"; done
+  ask --parallel --parallel-immediate --no-progress-meter -H "Connection: close" \
+    -w '%{exitcode} %{http_code} %{redirect_url}%{errormsg}\n' "$@"
 }
-ask_service() { ask -H "Host: $HOST" "$SERVICE_URL$1"; }
-# Follows the redirects that stay on the host.
-visit() {
-  target=$1
-  for _ in $(seq 10); do
-    ask "$target"
-    case $target in "http://$HOST/"* | "https://$HOST/"*) ;; *) return ;; esac
+
+# Asks for $url until it is clear whether it works. A failure adds two to the doubt, and a success takes one away, so an application
+# that loses one request in five passes, and one that loses half of them fails. Sets the status and target of the last good answer.
+sample() {
+  doubt=0 sent=0 good=0 status='' target='' fault=''
+  while [ "$doubt" -gt -15 ] && [ "$sent" -lt 200 ]; do
+    ask_five "$@" >answers
+    good_before=$good sent=$((sent + 5))
+    while read -r error code detail; do
+      case $way/$error/$code in
+        */0/[23]?? | */0/40[13]) doubt=$((doubt - 1)) good=$((good + 1)) status=$code target=$detail ;;
+        */0/429) doubt=$((doubt - 1)) fault="answers 429" ;; # these requests may have hit a rate limit
+        */0/*) doubt=$((doubt + 2)) fault="answers $code" ;;
+        # Some load balancers drop those connections of a pod that they lead back to its node, which no visitor notices.
+        public/*) fault=${fault:-"gives no answer ($detail)"} ;;
+        */28/*) doubt=$((doubt + 2)) fault="times out" ;;
+        *) doubt=$((doubt + 2)) fault="gives no answer ($detail)" ;;
+      esac
+    done <answers
+    outcome="$url $fault: $((sent - good)) of $sent requests have failed"
+    if [ "$doubt" -gt 20 ] || [ "$good/$sent" = 0/15 ]; then return 1; fi
+    [ "$good" != "$good_before" ] || sleep 3 # a moment's outage is no verdict
   done
-  fail "$1 redirects without end."
+  [ "$doubt" -lt -5 ]
 }
-outcome() { if [ "$status" = 000 ]; then echo "gives no answer: $(head -n 1 error)"; else echo "answers $status"; fi; }
-# A page may ask for a login, as long as it is the application that asks.
-works() { case $status in 2?? | 3?? | 401 | 403) ;; *) return 1 ;; esac; }
 
-# Several requests reach several pods.
-for _ in 1 2 3 4 5; do
-  if [ -n "$PUBLIC_URL" ]; then
-    visit "$PUBLIC_URL$VERIFY_PATH"
-    case $status in 2?? | 3??) continue ;; esac
-    public_status=$status public="$PUBLIC_URL$VERIFY_PATH $(outcome)"
-  fi
-  ask_service "$VERIFY_PATH"
-  inner="$SERVICE_URL$VERIFY_PATH $(outcome)"
-  [ "$status" != 404 ] || fail "$inner. If the application has no such page, set spec.verifyPath."
-  works || fail "${public:+$public, and }$inner."
-  case ${public_status:-none}/$status in none/* | 40[13]/40[13] | 40[13]/3??) continue ;; esac
-  fault="$public, although $inner. Check the Ingress or the route, its class or Gateway, its certificate and DNS."
-  # An address that answers is within reach, so turning the check off would only hide the fault.
-  [ "$public_status" = 000 ] || fail "$fault"
-  fail "$fault" \
-    "Only if this has never passed, because the cluster's pods cannot reach or trust its public addresses, add to the kinds' config: verifyPublicAddress: false"
-done
+host_of() { address=${1#*://} && echo "${address%%[:/?]*}"; }
+stays_on() { [ "$(host_of "$target")" = "$(host_of "$1")" ]; }
 
-# The front page says nothing about the others. A page that no application has must not get the proxy's answer for an unknown host.
-if [ -n "$PUBLIC_URL" ] && [ "$VERIFY_PATH" = / ]; then
+# Asks the Service with $1 as the header Host, and follows the application's redirects to its own pages.
+application_works() {
+  way=service url=$SERVICE_URL$VERIFY_PATH scheme=http
+  for _ in $(seq 10); do
+    sample -H "Host: $1" -H "X-Forwarded-Host: $HOST" -H "X-Forwarded-Proto: $scheme" || return 1
+    stays_on "$HOST" || stays_on "$SERVICE_URL" || return 0
+    case $scheme/$target in
+      http/https:*) scheme=https ;;
+      # An application that insists on real TLS has answered, and only the public address leads further.
+      "https/https://$1${url#"$SERVICE_URL"}" | "https/https://$1:443${url#"$SERVICE_URL"}") return 0 ;;
+    esac
+    url=$SERVICE_URL$(printf '%s\n' "$target" | sed 's|^[a-z]*://[^/?]*||')
+  done
+  outcome="$SERVICE_URL$VERIFY_PATH redirects without end"
+  return 1
+}
+
+# A mesh routes by the header Host, and may know only the Service's name. With a 403, the application refuses that name.
+works_in_mesh() {
+  case $good/$fault in "0/answers 404" | "0/answers 50"[23] | "0/gives no answer"*) ;; *) return 1 ;; esac
+  [ "$HOST" != "${SERVICE_URL#*://}" ] || return 1
+  inner_host=${SERVICE_URL#*://}
+  application_works "$inner_host" && [ "$status" != 403 ]
+}
+
+public_address_works() {
+  way=public url=$PUBLIC_URL$VERIFY_PATH
+  for _ in $(seq 10); do
+    sample || return 1
+    stays_on "$HOST" || return 0
+    url=$target
+  done
+  fail "$PUBLIC_URL$VERIFY_PATH redirects without end."
+}
+
+# Whether a page that no application has gets the proxy's answer for an unknown host.
+routes_only_front_page() {
   page=/slipway/no-such-page
-  ask_service "$page" && mv body application
-  ask -H "Host: unknown.invalid" "$PUBLIC_URL$page" && mv body proxy
-  ask "$PUBLIC_URL$page"
-  if [ "$status" = 404 ] && cmp -s body proxy && ! cmp -s body application; then
-    fail "$PUBLIC_URL/ works, but the proxy itself answers 404 for the pages below it. Check the paths of the Ingress." \
-      "If the proxy only replaces error pages, set spec.verifyPath to another page than /."
-  fi
+  set -- --retry 5 --retry-delay 1 --retry-all-errors
+  [ "$(ask "$@" -o public -w '%{http_code}' "$PUBLIC_URL$page")" = 404 ] || return 1
+  ask "$@" -o proxy -H "Host: unknown.invalid" "$PUBLIC_URL$page"
+  ask "$@" -o application -H "Host: $inner_host" "$SERVICE_URL$page"
+  cmp -s public proxy && ! cmp -s public application
+}
+
+inner_host=$HOST
+if ! application_works "$HOST"; then
+  verdict="$outcome."
+  [ "$fault" != "answers 404" ] || verdict="$verdict If the application has no such page, set spec.verifyPath."
+  works_in_mesh || fail "$verdict"
 fi
-echo "${PUBLIC_URL:-$SERVICE_URL}$VERIFY_PATH works."
+echo "$SERVICE_URL$VERIFY_PATH works: it answers $status to $good of $sent requests."
+[ -n "$PUBLIC_URL" ] || exit 0
+
+if ! public_address_works; then
+  echo "$outcome, although the application works. Check the Ingress or the route, its class or Gateway, its certificate and DNS." >&2
+  # An address that answers is within reach. One that does not may still get its new certificate or load balancer.
+  case $fault in answers*) exit 1 ;; esac
+  echo "Only if this has never passed, because the cluster's pods cannot reach or trust its public addresses, add to the kinds' config: verifyPublicAddress: false" >&2
+  exit 2
+fi
+if [ "$VERIFY_PATH" = / ] && routes_only_front_page; then
+  fail "$PUBLIC_URL/ works, but the proxy itself answers 404 for the pages below it. Check the paths of the Ingress." \
+    "If the proxy only replaces error pages, set spec.verifyPath to another page than /."
+fi
+case $status in
+  2??) echo "$url answers $status." ;;
+  *) echo "$url answers $status. If that comes from a proxy, the way behind it has not been tried." ;;
+esac

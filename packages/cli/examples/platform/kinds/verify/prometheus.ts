@@ -1,0 +1,24 @@
+import * as z from "zod";
+
+/** Where the verification `traffic` finds a WebApp's real requests. The defaults suit Ingresses that Traefik serves. */
+export const prometheusConfig = z.strictObject({
+  url: z
+    .string()
+    .regex(/^https?:\/\/[^\s@?#]+$/, "must be an HTTP address without a password or a query, because tenants see it"),
+  /** Selects the counters of one WebApp. */
+  requests: z
+    .string()
+    .regex(/\{namespace\}/, "must contain {namespace}, or it would count the requests of other tenants")
+    .default('traefik_service_requests_total{service="{namespace}-{service}-{port}@kubernetes"}'),
+  /** The label of those counters that has the HTTP status. */
+  statusLabel: z.string().regex(/^\w+$/).default("code"),
+  toleratedShare: z.number().min(0).lt(1).default(0.25),
+});
+
+export type Prometheus = z.output<typeof prometheusConfig>;
+export type Backend = { readonly namespace: string; readonly service: string; readonly port: string };
+
+/** Only these names get into a query. Kubernetes limits them to letters, digits and hyphens, so they cannot end a string. */
+export function selectorOf({ requests }: Prometheus, { namespace, service, port }: Backend): string {
+  return requests.replaceAll("{namespace}", namespace).replaceAll("{service}", service).replaceAll("{port}", port);
+}
