@@ -15,6 +15,7 @@ import { TestbedError } from "./errors.ts";
 import { ensureTraefik } from "./node/ingress.ts";
 import { network } from "./node/network.ts";
 import { ensureNodePrograms, type RealNode, startNode } from "./node/node.ts";
+import { ensurePrometheus } from "./node/prometheus.ts";
 import { type OidcOptions, oidcFlags } from "./oidc.ts";
 import { assertFreePort, findFreePorts } from "./ports.ts";
 import { ensurePrograms, type ProgramPaths } from "./program-cache.ts";
@@ -30,6 +31,8 @@ export interface RealClusterOptions extends StartOptions {
   readonly nodes?: 1 | 2 | 3 | undefined;
   /** Also runs Traefik on the node, as the default IngressClass. It needs `pods`. @default false */
   readonly ingress?: boolean | undefined;
+  /** Also runs a Prometheus that scrapes Traefik. It needs `ingress`. @default false */
+  readonly prometheus?: boolean | undefined;
   /** Also runs Flux's source-controller and helm-controller, with their CustomResourceDefinitions. @default false */
   readonly flux?: boolean | undefined;
   /** An OpenID provider whose ID tokens kube-apiserver accepts. @default none */
@@ -110,6 +113,7 @@ export async function startRealCluster(options: RealClusterOptions = {}): Promis
 async function ensureClusterPrograms({
   pods,
   ingress,
+  prometheus,
   flux,
   data,
   signal,
@@ -117,6 +121,10 @@ async function ensureClusterPrograms({
   if (ingress === true) {
     if (pods !== true) throw new TestbedError("An ingress controller needs a node. Add pods, or leave out ingress.");
     await ensureTraefik(signal);
+  }
+  if (prometheus === true) {
+    if (ingress !== true) throw new TestbedError("Prometheus scrapes Traefik. Add ingress, or leave out prometheus.");
+    await ensurePrometheus(signal);
   }
   if (pods !== true)
     return ensurePrograms<ProgramName>([...baseNames, ...(flux === true ? fluxNames : [])], { signal });

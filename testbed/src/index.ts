@@ -12,10 +12,17 @@ export { MachineLacksError, ModuleRefusedError, TestbedError } from "./errors.ts
 export { attachArgoCd, ensureRedis } from "./gitops/argo-cd.ts";
 export { attachKustomizeController } from "./gitops/flux.ts";
 export { serveGit } from "./gitops/git-server.ts";
-export { ensureRelease, ensureSlipwayImage, ensureWorkloadImages, images } from "./images/images.ts";
+export {
+  ensureRelease,
+  ensureScriptImages,
+  ensureSlipwayImage,
+  ensureWorkloadImages,
+  images,
+} from "./images/images.ts";
 export { network } from "./node/network.ts";
 export type { RealNode } from "./node/node.ts";
 export { ensureNodePrograms } from "./node/node.ts";
+export { prometheusAddress } from "./node/prometheus.ts";
 export { ensureKubernetes } from "./node/tools.ts";
 export type { ProgramCacheOptions, ProgramPaths } from "./program-cache.ts";
 export { ensurePrograms } from "./program-cache.ts";

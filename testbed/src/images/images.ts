@@ -6,7 +6,15 @@ import { ensureDebianTools, ensureKubernetes } from "../node/tools.ts";
 import { runProgram } from "../run-program.ts";
 import { ensureTarball, pack } from "../tarball.ts";
 import { ensureArchive } from "./archive.ts";
-import { busyboxLayer, helmLayer, ledgerLayer, postgresLayer, programLayer, slipwayLayer } from "./layers.ts";
+import {
+  busyboxLayer,
+  helmLayer,
+  ledgerLayer,
+  postgresLayer,
+  programLayer,
+  scriptLayer,
+  slipwayLayer,
+} from "./layers.ts";
 
 /** The images that the testbed makes from local files. */
 export const images = {
@@ -23,6 +31,8 @@ export const images = {
   memcached: "docker.io/library/memcached:1.6",
   /** Stands in for the public image that the example kinds name, with whichever version Debian has. */
   postgres: "docker.io/library/postgres:17",
+  /** The same server. Each of the two images refuses the data of the other. */
+  formerPostgres: "docker.io/library/postgres:16",
   /** Stands in for the public image with which the example kinds verify a release. */
   curl: "docker.io/curlimages/curl:8.14.1",
   slipway: "images.test/slipway:1",
@@ -52,7 +62,11 @@ export async function ensureWorkloadImages(signal?: AbortSignal): Promise<string
     };
     const memcached = [busybox, await programLayer(join(folder, "memcached"), "memcached", debian)];
     const curl = [busybox, await programLayer(join(folder, "curl"), "curl", debian)];
-    const postgres = { Env: [PATH, "PGDATA=/var/lib/postgresql/data"], Cmd: ["start-postgres"], StopSignal: "SIGINT" };
+    const postgres = (major: number) => ({
+      Env: [PATH, `PG_MAJOR=${major}`, "PGDATA=/var/lib/postgresql/data"],
+      Cmd: ["start-postgres"],
+      StopSignal: "SIGINT",
+    });
     return [
       { name: images.pause, layers: [busybox], config: { Entrypoint: ["/bin/sleep", "1000d"] } },
       { name: images.web, layers, config: answering("v1") },
@@ -61,8 +75,26 @@ export async function ensureWorkloadImages(signal?: AbortSignal): Promise<string
       { name: images.nextLedger, layers: ledger, config: writing("v2") },
       { name: images.memcached, layers: memcached, config: { User: "11211", Env: [PATH], Entrypoint: ["memcached"] } },
       { name: images.curl, layers: curl, config: { User: "100", Env: [PATH], Entrypoint: ["curl"] } },
-      { name: images.postgres, layers, config: postgres },
+      { name: images.postgres, layers, config: postgres(17) },
+      { name: images.formerPostgres, layers, config: postgres(16) },
     ];
+  });
+}
+
+/** Resolves to an archive of images that run one JavaScript module, and also have a shell and psql. */
+export async function ensureScriptImages(
+  script: string,
+  variants: readonly { readonly name: string; readonly user: string; readonly env: readonly string[] }[],
+): Promise<string> {
+  const debian = await ensureDebianTools();
+  return ensureArchive("scripts", [debian.root, process.version, script, JSON.stringify(variants)], async (folder) => {
+    const layers = [
+      await busyboxLayer(join(folder, "busybox"), debian),
+      await postgresLayer(join(folder, "postgres"), debian),
+      await scriptLayer(join(folder, "script"), script, debian),
+    ];
+    const Cmd = ["node", "/main.mjs"];
+    return variants.map(({ name, user, env }) => ({ name, layers, config: { User: user, Env: [PATH, ...env], Cmd } }));
   });
 }
 

@@ -38,15 +38,21 @@ mkdir -p "$PGDATA"
 chmod 00700 "$PGDATA" || true
 if [ "$(id -u)" = 0 ]; then
   chown postgres "$PGDATA"
-  exec start-stop-daemon --start --chuid postgres --pidfile /none --exec "$0"
+  exec start-stop-daemon --start --chuid postgres --pidfile /none --exec "$0" -- "$@"
 fi
 if [ ! -e "$PGDATA/PG_VERSION" ]; then
   printf '%s\\n' "$POSTGRES_PASSWORD" >/tmp/password
   initdb --no-sync --username "$POSTGRES_USER" --pwfile /tmp/password
   echo "host all all all scram-sha-256" >>"$PGDATA/pg_hba.conf"
   [ "$POSTGRES_DB" = postgres ] || printf 'create database "%s"\\n' "$POSTGRES_DB" | postgres --single postgres
+  echo "$PG_MAJOR" >"$PGDATA/image-version"
 fi
-exec postgres -h '*'
+# The images of all versions have the same server, so this stands in for its refusal of another version's data.
+if grep -sqvx "$PG_MAJOR" "$PGDATA/image-version"; then
+  echo "FATAL: these data are not those of PostgreSQL $PG_MAJOR" >&2
+  exit 1
+fi
+exec postgres -h '*' "$@"
 `;
 
 /** Debian's PostgreSQL with its clients, and the command `start-postgres`. */
@@ -98,6 +104,14 @@ export async function ledgerLayer(layer: string): Promise<string> {
   await writeFile(join(layer, "www/index.html"), "ledger\n");
   await writeFile(join(layer, "www/cgi-bin/write"), writeRow, { mode: 0o755 });
   await writeFile(join(layer, "www/cgi-bin/count"), countRows, { mode: 0o755 });
+  return layer;
+}
+
+/** The Node that runs the testbed, and a module at `/main.mjs`. */
+export async function scriptLayer(layer: string, script: string, debian: DebianTools): Promise<string> {
+  await cp(process.execPath, join(layer, "usr/local/bin/node"));
+  await writeFile(join(layer, "main.mjs"), script);
+  await copyLibraries(layer, [process.execPath], debian);
   return layer;
 }
 

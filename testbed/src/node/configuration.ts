@@ -134,6 +134,7 @@ function kubelet(pki: string): object {
     authentication: { x509: { clientCAFile: join(pki, "ca.crt") } },
     clusterDNS: [network.node],
     clusterDomain: "cluster.local",
+    maxPods: 250,
     resolvConf: "",
     // These settings keep the kubelet away from the machine's folders, kernel and cgroups.
     volumePluginDir: "/var/lib/plugins",

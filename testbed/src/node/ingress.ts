@@ -13,11 +13,16 @@ export const ingressClass: object = {
   spec: { controller: "traefik.io/ingress-controller" },
 };
 
+export const traefikMetricsAddress: string = "127.0.0.1:9100";
+
 /** Traefik reads `KUBECONFIG`. By default it would ask its makers for new versions. */
 export const traefikArguments: readonly string[] = flags({
   "global.checkNewVersion": "false",
   "global.sendAnonymousUsage": "false",
   "entryPoints.web.address": `${network.node}:80`,
+  "entryPoints.metrics.address": traefikMetricsAddress,
+  "entryPoints.web.asDefault": "true",
+  "metrics.prometheus.entryPoint": "metrics",
   "providers.kubernetesIngress.ingressEndpoint.ip": network.node,
   "providers.providersThrottleDuration": "100ms",
 });

@@ -11,6 +11,7 @@ import { apiServerFlags, configureControlPlane, configureNode } from "./configur
 import { type FurtherNode, loadImages, startFurtherNode } from "./further-nodes.ts";
 import { ensureTraefik, ingressClass, ingressDomains, traefikArguments } from "./ingress.ts";
 import { network, placeNodes } from "./network.ts";
+import { configurePrometheus, ensurePrometheus, prometheusAddress } from "./prometheus.ts";
 import { startSandbox } from "./sandbox.ts";
 import { assertMachineRunsPods, ensureDebianTools, ensureKubernetes } from "./tools.ts";
 import { storageClass, volumeFolders, volumesOf } from "./volumes.ts";
@@ -19,6 +20,8 @@ import { storageClass, volumeFolders, volumesOf } from "./volumes.ts";
 export interface RealNode {
   /** Path of a script that runs its arguments on the node, with `KUBECONFIG` set and kubectl on the PATH. */
   readonly enter: string;
+  /** Path of a Unix socket that leads to Traefik, if the node has `ingress`. */
+  readonly ingressSocket: string;
   /** Runs a command on the node and resolves to what it printed. */
   run(command: readonly string[], options?: RunOptions): Promise<string>;
   /** Loads the images of an archive, as `docker save` writes it, into every node. No node can pull any. */
@@ -42,6 +45,7 @@ export async function ensureNodePrograms(signal?: AbortSignal): Promise<ProgramP
 interface NodeOptions {
   readonly oidc?: OidcOptions | undefined;
   readonly ingress?: boolean | undefined;
+  readonly prometheus?: boolean | undefined;
   readonly nodes?: number | undefined;
 }
 
@@ -51,7 +55,7 @@ export async function startNode(
   files: ClusterFiles,
   url: string,
   client: ApiClient,
-  { oidc, ingress = false, nodes = 1 }: NodeOptions,
+  { oidc, ingress = false, prometheus = false, nodes = 1 }: NodeOptions,
 ): Promise<RealNode> {
   const debian = await ensureDebianTools();
   const env = {
@@ -64,7 +68,7 @@ export async function startNode(
   const [port, cniPlugins] = [Number(new URL(url).port), join(debian.root, "usr/lib/cni")];
   const sandbox = await startSandbox(start, places[0], env);
   const others: FurtherNode[] = [];
-  const node = nodeAt(sandbox.enter, others);
+  const node = nodeAt(sandbox.enter, join(files.runtime, "ingress.sock"), others);
   const programs = {
     ...(await configureControlPlane(files, ingress ? ingressDomains : [])),
     ...(await configureNode(files, places[0], port, cniPlugins)),
@@ -123,13 +127,20 @@ export async function startNode(
   if (ingress) {
     await sandbox.start("traefik", traefikArguments, await ensureTraefik());
     await succeeds("traefik", "socat", "/dev/null", `TCP4:${network.node}:80,connect-timeout=1`);
+    const relay = [`UNIX-LISTEN:${node.ingressSocket},fork,backlog=512`, `TCP4:${network.node}:80,nodelay`];
+    await sandbox.start("ingress-relay", relay, "socat");
+  }
+  if (prometheus) {
+    await sandbox.start("prometheus", await configurePrometheus(files.data), await ensurePrometheus());
+    await succeeds("prometheus", "socat", "/dev/null", `TCP4:${prometheusAddress},connect-timeout=1`);
   }
   return node;
 }
 
-function nodeAt(enter: string, others: readonly FurtherNode[]): RealNode {
+function nodeAt(enter: string, ingressSocket: string, others: readonly FurtherNode[]): RealNode {
   return {
     enter,
+    ingressSocket,
     others,
     run: (command, options) => runProgram(enter, command, options),
     async loadImages(archive, signal) {

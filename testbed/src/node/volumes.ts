@@ -1,6 +1,6 @@
 import type { NodePlace } from "./network.ts";
 
-const names = Array.from({ length: 200 }, (_, index) => `volume-${index}`);
+const names = Array.from({ length: 300 }, (_, index) => `volume-${index}`);
 const folderOf = (name: string): string => `/var/lib/volumes/${name}`;
 
 /** A node's folders that serve as volumes. Each is bound once, so no claim finds another's data. */
