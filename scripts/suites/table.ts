@@ -402,6 +402,13 @@ const slow: readonly Row[] = [
         "blind-releases-1": "blind-[1-7] ",
         "blind-releases-2": "blind-([89]|10) ",
         "harmless-releases": "harmless releases",
+        "timed-releases-1": "harmful-[347] ",
+        "timed-releases-2": "harmful-[1259] ",
+        "timed-releases-3": "harmful-([68]|1\\d) ",
+        "timed-releases-4": "good-[1-3] ",
+        "timed-releases-5": "good-[4-6] ",
+        "timed-releases-6": "lossy-[1-3] ",
+        "timed-releases-7": "lossy-[4-6] ",
       }).map(
         ([name, titles]): Row => ({ name, minutes: 15, files: pods("releases"), args: ["-t", titles], ...onPods }),
       ),

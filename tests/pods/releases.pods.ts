@@ -2,21 +2,30 @@
 import { afterAll, beforeAll, describe, test, vi } from "vitest";
 import { runProgram, startRealCluster } from "../../testbed/src/index.ts";
 import { kindFolder } from "../support/kind-folder.ts";
-import { namedContext, type PodCluster } from "./cluster.ts";
+import { namedContext } from "./cluster.ts";
 import { badChanges, blindChanges, type Change, harmlessChanges } from "./releases/changes.ts";
-import { bin, type Outcome, Trial } from "./releases/trial.ts";
+import {
+  differentTenants,
+  ensureApplicationImages,
+  lossyTenants,
+  similarTenants,
+  type Tenant,
+} from "./releases/tenants.ts";
+import { goodChanges, harmfulChanges } from "./releases/timed-changes.ts";
+import { bin, type Outcome, type TenantOutcome, Trial, type TrialOptions } from "./releases/trial.ts";
 
-// With more trials at once, their probes and requests leave two cores no time for the releases.
-vi.setConfig({ maxConcurrency: 3 });
+// With shortened waits, more than three trials at once leave two cores no time for the releases.
+vi.setConfig({ maxConcurrency: Number(process.env.SLIPWAY_TRIALS ?? 3) });
 
 const lacksSettings = process.env.SLIPWAY_NO_SETTINGS;
-const timeout = 1_800_000;
+const timeout = 2_700_000;
 const folder = kindFolder();
 const stop = new AbortController();
-let cluster: PodCluster;
+let cluster: TrialOptions["cluster"];
 
 beforeAll(async () => {
-  cluster = await startRealCluster({ pods: true, ingress: true });
+  cluster = await startRealCluster({ pods: true, ingress: true, prometheus: true });
+  await cluster.node.loadImages(await ensureApplicationImages());
   const args = [bin, "controller", "--port=0", `--kubeconfig=${cluster.kubeconfig}`];
   const ended = runProgram(process.execPath, args, { signal: stop.signal });
   const leases = () => cluster.run(["get", "leases", "--namespace=slipway-kinds", "-o=name"]);
@@ -28,24 +37,54 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-const numbered = (sort: string, changes: readonly Change[]) =>
+const numbered = <Row>(sort: string, changes: readonly Row[]) =>
   changes.map((change, index) => [`${sort}-${index + 1}`, change] as const);
 const harmedIn = ({ tenants }: Outcome): number => tenants.filter(({ isHarmed }) => isHarmed).length;
+const lostIn = ({ tenants }: Outcome): number => tenants.reduce((sum, { lost }) => sum + lost, 0);
 
-const trialOf = (id: string, first: Change, deadlineSeconds: number): Trial =>
-  new Trial(id, first, { cluster, folder: folder.path, hasSettings: !lacksSettings, deadlineSeconds });
+function shortTrialOf(id: string, first: Change, deadlineSeconds: number): Trial {
+  const [minReadySeconds, waitSeconds] = first.isSlow ? [30, 180] : [3, 5];
+  const timings = { minReadySeconds, deadlineSeconds, waitSeconds: lacksSettings ? 0 : waitSeconds };
+  return new Trial(id, first, {
+    cluster,
+    folder: folder.path,
+    tenants: similarTenants,
+    hasVerifyPath: !lacksSettings,
+    timings,
+  });
+}
+
+const timedTrialOf = (id: string, first: Change, tenants: readonly Tenant[]): Trial =>
+  new Trial(id, first, { cluster, folder: folder.path, tenants, hasVerifyPath: true, hasPrometheus: true });
+
+function formatTenant({ name, sent, failed, lost, outageSeconds, isHarmed }: TenantOutcome): string {
+  const end = Number.isFinite(outageSeconds) ? `served again after ${outageSeconds} s` : "not served again";
+  return `${name} ${isHarmed ? "was harmed" : "restarted"}: ${failed} of ${sent} requests failed, ${lost} rows lost, ${end}`;
+}
 
 async function release(id: string, change: Change, trial: Trial): Promise<Outcome> {
+  const startMs = Date.now();
   const outcome = await trial.release(change);
-  const counts = outcome.tenants
-    .map(({ sent, failed, lost }) => `${failed} of ${sent} failed, ${lost} lost`)
-    .join("; ");
-  const ending = outcome.output.trimEnd().split("\n").slice(-8).join("\n    ");
-  process.stdout.write(
-    `| ${id} | ${change.title} | ${harmedIn(outcome)} harmed | exit ${outcome.code} | ${counts} |\n    ${ending}\n`,
-  );
+  const seconds = Math.round((Date.now() - startMs) / 1000);
+  const lines = [
+    `| ${id} | ${change.title} | ${harmedIn(outcome)} harmed | ${lostIn(outcome)} rows lost | exit ${outcome.code} | ${seconds} s |`,
+    ...outcome.tenants.filter(({ failed, lost }) => failed + lost > 0).map(formatTenant),
+    ...outcome.output.trimEnd().split("\n").slice(-20),
+  ];
+  process.stdout.write(`${lines.join("\n    ")}\n`);
   return outcome;
 }
+
+/** Setting up tenants costs more than a revert, so a row takes over those of an earlier row, if they work again. */
+async function reuseOrSetUp(used: Trial | undefined, fresh: Trial): Promise<Trial> {
+  if (used !== undefined && (await used.revert())) return used;
+  await used?.[Symbol.asyncDispose]();
+  await fresh.setUp();
+  return fresh;
+}
+
+/** A release that is still under way, or a change that does not compile, would flatter the score. */
+const noResult = /timed out: |SyntaxError|is not defined|has passed in no instance/;
 
 // These need the testbed's own Traefik and controller, so they do not run in a cluster that a context names.
 describe.skipIf(namedContext).for([
@@ -54,22 +93,15 @@ describe.skipIf(namedContext).for([
 ] as const)("%s releases", ([sort, changes]) => {
   const rows = numbered(sort, changes);
   const harmed: number[] = [];
-  /** Setting up the tenants costs more than a revert, so the next row takes them over. */
   const used: Trial[] = [];
 
   test.concurrent.for(rows)("%s is measured", { timeout }, async ([id, change], { expect }) => {
     const isPlain = !(change.before ?? change.spec ?? change.isSlow);
-    let trial = isPlain ? used.shift() : undefined;
-    if (!(await trial?.revert()) || trial === undefined) {
-      await trial?.[Symbol.asyncDispose]();
-      trial = trialOf(id, change, 120);
-      await trial.setUp();
-    }
+    const trial = await reuseOrSetUp(isPlain ? used.shift() : undefined, shortTrialOf(id, change, 120));
     const outcome = await release(id, change, trial);
     if (isPlain) used.push(trial);
     else await trial[Symbol.asyncDispose]();
-    // A release that is still under way, or a change that does not compile, would flatter the score.
-    expect(outcome.output).not.toMatch(/timed out: |SyntaxError|is not defined/);
+    expect(outcome.output).not.toMatch(noResult);
     if (change.says && !lacksSettings) expect(outcome.output).toMatch(change.says);
     harmed.push(harmedIn(outcome));
     if (!lacksSettings) expect(harmedIn(outcome) > 1, outcome.output).toBe(change.isMissed ?? false);
@@ -91,12 +123,40 @@ describe.skipIf(namedContext)("harmless releases", () => {
   );
 
   test.concurrent.for(series)("%s pass", { timeout }, async ([, some], { expect }) => {
-    await using trial = trialOf(...(some[0] as (typeof rows)[number]), 600);
+    await using trial = shortTrialOf(...(some[0] as (typeof rows)[number]), 600);
     await trial.setUp();
     for (const [id, change] of some) {
       const outcome = await release(id, change, trial);
       expect.soft({ code: outcome.code, harmed: harmedIn(outcome) }, outcome.output).toEqual({ code: 0, harmed: 0 });
       expect.soft(outcome.tenants.map(({ hasMoved }) => hasMoved)).toEqual([true, true, true]);
     }
+  });
+});
+
+// These need the testbed too.
+describe.skipIf(namedContext)("timed releases", () => {
+  const rows = [
+    ...numbered("lossy", goodChanges),
+    ...numbered("good", goodChanges),
+    ...numbered("harmful", harmfulChanges),
+  ];
+  const longestFirst = rows.toSorted(([, a], [, b]) => b.waves - a.waves);
+  const used: Trial[] = [];
+
+  test.concurrent.for(longestFirst)("%s is timed", { timeout }, async ([id, change], { expect }) => {
+    const isLossy = id.startsWith("lossy");
+    const fresh = timedTrialOf(id, change, isLossy ? lossyTenants : differentTenants);
+    const trial = await reuseOrSetUp(isLossy ? undefined : used.shift(), fresh);
+    const outcome = await release(id, change, trial);
+    const longestOutage = Math.max(...outcome.tenants.map(({ outageSeconds }) => outageSeconds));
+    // The revert of a completed release would take all its waves again.
+    if (!isLossy && outcome.code !== 0 && Number.isFinite(longestOutage)) used.push(trial);
+    else await trial[Symbol.asyncDispose]();
+
+    expect(outcome.output).not.toMatch(noResult);
+    expect.soft(lostIn(outcome), "rows lost").toBe(0);
+    if (!change.staysDown) expect.soft(longestOutage, "seconds until served again").toBeLessThanOrEqual(180);
+    if (goodChanges.includes(change)) expect(outcome.code, outcome.output).toBe(0);
+    else expect(harmedIn(outcome), outcome.output).toBe(change.harms);
   });
 });

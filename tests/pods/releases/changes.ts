@@ -1,7 +1,6 @@
 /** Changes to the starter platform, as plain data. The lists are model-labelled. docs/reference/workloads.md has the outcomes. */
 
-/** Replaces the first `from` in a file of the project, which must have it. */
-export type Edit = readonly [file: string, from: string, to: string];
+import { config, database, type Edit, inWebContainer, postgres, site, webApp } from "./edits.ts";
 
 export interface Change {
   readonly title: string;
@@ -15,6 +14,8 @@ export interface Change {
   readonly flags?: readonly string[];
   /** The data of the ConfigMap `settings` in the namespace `default`, before and after. */
   readonly settings?: readonly [object, object];
+  /** What the change puts before each host, if the visitors know of that. */
+  readonly hostPrefix?: string;
   /** What `apply` has to say, so that no other error counts as a catch. */
   readonly says?: string;
   /** Whether the fault may take minutes to show, so that no wait is shortened. */
@@ -23,10 +24,6 @@ export interface Change {
   readonly isMissed?: boolean;
 }
 
-const [webApp, database, site] = ["kinds/web-app.ts", "kinds/database.ts", "kinds/site.ts"];
-const [postgres, config] = ["kinds/postgres/pods.ts", "environments/production.yaml"];
-
-const inWebContainer = (field: string): Edit => [webApp, "lifecycle: {", `${field}, lifecycle: {`];
 const inWebPod = (field: string): Edit => [webApp, "...spreadOut(selector)", `...spreadOut(selector), ${field}`];
 const webVariable = (name: string, value: string): Edit =>
   inWebContainer(`env: withVariable("${name}", ${value}, spec.env)`);
@@ -202,7 +199,7 @@ export const harmlessChanges: readonly Change[] = [
   { title: "The Ingress names the class that serves it", edits: [[config, "# ingressClassName", "ingressClassName"]] },
   {
     title: "The databases restart with more memory",
-    edits: [[config, "databaseMemory: 320Mi", "databaseMemory: 384Mi"]],
+    edits: [[config, "databaseMemory: 128Mi", "databaseMemory: 192Mi"]],
   },
   {
     title: "The database's Secret gets a further key",

@@ -1,51 +1,71 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { vi } from "vitest";
-import { images, ProgramFailedError, runProgram } from "../../../testbed/src/index.ts";
+import { ProgramFailedError, prometheusAddress, type RealNode, runProgram } from "../../../testbed/src/index.ts";
 import type { PodCluster } from "../cluster.ts";
-import { isServed, LedgerSite, migrate } from "../ledger-site.ts";
-import type { Change, Edit } from "./changes.ts";
+import { LedgerSite, migrate } from "../ledger-site.ts";
+import type { Change } from "./changes.ts";
+import { config, type Edit, postgres } from "./edits.ts";
+import type { Tenant } from "./tenants.ts";
+import { outageSecondsOf, Visitor } from "./visitor.ts";
 
 const repository = resolve(import.meta.dirname, "../../..");
 export const bin = join(repository, "packages/cli/dist/bin.js");
-const pauseSeconds = 3;
 
-interface TrialOptions {
-  readonly cluster: PodCluster;
+/** A Database is down while it restarts. An outage of up to this length is put down to that. */
+const restartSeconds = 30;
+/** How long after the end of `apply` a tenant is given up. */
+const patienceMs = 120_000;
+
+export interface TrialOptions {
+  readonly cluster: PodCluster & { readonly node: RealNode };
   /** Where the project is written. It must find the repository's packages. */
   readonly folder: string;
-  /** Whether each Site has a `verifyPath` that uses its database, and the first stage is watched. */
-  readonly hasSettings: boolean;
-  readonly deadlineSeconds: number;
+  readonly tenants: readonly Tenant[];
+  /** Whether each Site has a `verifyPath` that uses its database. */
+  readonly hasVerifyPath: boolean;
+  readonly hasPrometheus?: boolean;
+  /** They replace the starter's own. `waitSeconds` is that of the first stage. */
+  readonly timings?: Readonly<Record<"minReadySeconds" | "deadlineSeconds" | "waitSeconds", number>>;
+}
+
+export interface TenantOutcome {
+  readonly name: string;
+  readonly sent: number;
+  readonly failed: number;
+  readonly lost: number;
+  /** It is infinite if the tenant was not served again. */
+  readonly outageSeconds: number;
+  readonly isHarmed: boolean;
+  readonly hasMoved: boolean;
 }
 
 export interface Outcome {
   /** Of `slipway apply`. */
   readonly code: number | null;
   readonly output: string;
-  readonly tenants: readonly {
-    readonly sent: number;
-    readonly failed: number;
-    readonly lost: number;
-    readonly isHarmed: boolean;
-    readonly hasMoved: boolean;
-  }[];
+  readonly tenants: readonly TenantOutcome[];
 }
 
-/** A copy of the starter, set up for its first change, with three Sites in three stages. Each trial has its own API group and namespaces. */
+type VisitedSite = { readonly tenant: Tenant; readonly site: LedgerSite; readonly visitor: Visitor };
+
+/** A copy of the starter, set up for its first change, with Sites in three stages. Each trial has its own API group and namespaces. */
 export class Trial {
   readonly #id: string;
   readonly #change: Change;
   readonly #options: TrialOptions;
   readonly #project: string;
-  readonly #sites: readonly LedgerSite[];
+  readonly #sites: readonly VisitedSite[];
 
   constructor(id: string, change: Change, options: TrialOptions) {
     this.#id = id;
     this.#change = change;
     this.#options = options;
     this.#project = join(options.folder, id, "platform");
-    this.#sites = ["a", "b", "c"].map((tenant) => new LedgerSite(options.cluster, `${id}-${tenant}`));
+    this.#sites = options.tenants.map((tenant) => {
+      const site = new LedgerSite(options.cluster, `${id}-${tenant.name}`);
+      return { tenant, site, visitor: new Visitor(options.cluster.node.ingressSocket, `${site.id}.example.com`) };
+    });
   }
 
   async setUp(): Promise<void> {
@@ -57,9 +77,10 @@ export class Trial {
   }
 
   /** Each change is made on top of the earlier ones. */
-  async release({ edits = [], removes, flags = [], settings }: Change): Promise<Outcome> {
+  async release({ edits = [], removes, flags = [], settings, hostPrefix }: Change): Promise<Outcome> {
     const judges = await Promise.all(this.#sites.map((site) => this.#watch(site)));
 
+    for (const { visitor } of this.#sites) visitor.nextHost = hostPrefix && hostPrefix + visitor.host;
     for (const edit of edits) this.#edit(edit);
     if (removes) rmSync(join(this.#project, removes));
     if (settings) await this.#setSettings(settings[1]);
@@ -80,39 +101,44 @@ export class Trial {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const objects = this.#sites.flatMap(({ id, namespace }) => [`pod/${id}`, `namespace/${namespace}`]);
+    for (const { visitor } of this.#sites) visitor.stop();
+    const objects = this.#sites.map(({ site }) => `namespace/${site.namespace}`);
     await this.#options.cluster.run(["delete", "--ignore-not-found", "--wait=false", ...objects]);
   }
 
   async #writeProject(): Promise<void> {
-    const { cluster, hasSettings, deadlineSeconds } = this.#options;
-    const { isSlow, before = [], spec = {} } = this.#change;
+    const { cluster, tenants, hasPrometheus, timings } = this.#options;
+    const { before = [], spec } = this.#change;
+    const hasCache = tenants.some((tenant) => "cache" in { ...tenant.spec, ...spec });
     for (const part of ["platform/kinds", "platform/environments", "charts/memcached"])
       cpSync(join(repository, "packages/cli/examples", part), join(this.#project, "..", part), { recursive: true });
     const kinds = join(this.#project, "kinds");
     rmSync(join(kinds, "cloudnative-pg.ts"));
-    for (const unused of ["database-cluster", ...("cache" in spec ? [] : ["cache"])]) {
+    for (const unused of ["database-cluster", ...(hasCache ? [] : ["cache"])]) {
       rmSync(join(kinds, `${unused}.ts`));
       // The controller would keep asking whether the cluster serves it.
       this.#edit(["kinds/site.ts", `"${unused.replace("-", "")}s.platform.example",`, ""]);
     }
-    const times = `minReadySeconds: ${isSlow ? 30 : 3}, progressDeadlineSeconds: ${deadlineSeconds}`;
+    const times =
+      timings && `minReadySeconds: ${timings.minReadySeconds}, progressDeadlineSeconds: ${timings.deadlineSeconds}`;
     for (const file of readdirSync(kinds, { recursive: true, encoding: "utf8" }).filter((name) =>
       name.endsWith(".ts"),
     )) {
       const source = readFileSync(join(kinds, file), "utf8")
         .replaceAll("platform.example", `${this.#id}.example`)
-        .replace("minReadySeconds: 30", times)
-        .replaceAll(/cpu: "(?:20|50|100)m"/g, 'cpu: "10m"'); // so that all trials fit on a small node
+        .replace("minReadySeconds: 30", (own) => times ?? own)
+        .replaceAll(/cpu: "(?:20|50|100)m"/g, 'cpu: "5m"'); // so that all trials fit on a small node
       writeFileSync(join(kinds, file), source);
     }
-    const stages = this.#sites.map(({ namespace }, index) => ({
-      namespaceSelector: `kubernetes.io/metadata.name=${namespace}`,
-      ...(hasSettings && index === 0 && { waitSeconds: isSlow ? 180 : 5 }),
+    // A probe that starts a process in each container would take more CPU than all the rest.
+    this.#edit([postgres, 'exec: { command: isUp.split(" ") }', "tcpSocket: { port: 5432 }"]);
+    const stages = [1, 2, 3].map((stage) => ({
+      namespaceSelector: `stage=${stage}`,
+      waitSeconds: (stage === 1 && timings?.waitSeconds) || undefined,
     }));
     this.#edit(["kinds/site.ts", "rollout: {", `rollout: { stages: ${JSON.stringify(stages)},`]);
-    const config = "environments/production.yaml";
-    this.#edit([config, "databaseMemory: 1Gi", "databaseMemory: 320Mi"]);
+    if (hasPrometheus) this.#edit([config, "# prometheus:", `prometheus: { url: "http://${prometheusAddress}" } #`]);
+    this.#edit([config, "databaseMemory: 1Gi", "databaseMemory: 128Mi"]);
     for (const edit of before) this.#edit(edit);
     const context = (await cluster.run(["config", "current-context"])).trim();
     const environments = { production: { context, set: this.#id, namespace: "default", config } };
@@ -129,7 +155,7 @@ export class Trial {
   }
 
   #publish(...flags: string[]): Promise<string> {
-    const args = [bin, "apply", "kinds", "--env=production", "--yes", "--timeout=1200", ...flags];
+    const args = [bin, "apply", "kinds", "--env=production", "--yes", "--timeout=1800", ...flags];
     return runProgram(process.execPath, args, {
       cwd: this.#project,
       env: { KUBECONFIG: this.#options.cluster.kubeconfig, NO_COLOR: "1" },
@@ -150,63 +176,64 @@ export class Trial {
     });
   }
 
-  async #order(site: LedgerSite): Promise<void> {
+  async #order({ tenant, site, visitor }: VisitedSite): Promise<void> {
     const { namespace, name } = site;
     const spec = {
-      image: images.ledger,
       migrate,
-      host: `${site.id}.example.com`,
-      restricted: true,
-      replicas: site === this.#sites.at(-1) ? 2 : 1,
-      ...(this.#options.hasSettings && { verifyPath: "/cgi-bin/count" }),
+      host: visitor.host,
+      ...(this.#options.hasVerifyPath && { verifyPath: "/cgi-bin/count" }),
+      ...tenant.spec,
       ...this.#change.spec,
     };
-    const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
+    const level = tenant.spec.restricted ? "restricted" : "baseline";
+    const labels = { stage: `${tenant.stage}`, "pod-security.kubernetes.io/enforce": level };
     await this.#apply(
       { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace, labels } },
       { apiVersion: `${this.#id}.example/v1`, kind: "Site", metadata: { namespace, name }, spec },
     );
     await site.kubectl("wait", "--for=condition=Ready", "--timeout=600s", `sites.${this.#id}.example/${name}`);
-    await site.startClient(spec.host, pauseSeconds);
-    await until(async () => (await site.acknowledged()).length > 0);
+    visitor.start();
+    await until(() => visitor.visitsSince(0).some(({ isServed }) => isServed));
   }
 
-  /**
-   * Returns a function that judges a tenant once the release has ended. A lost row is harm, and so is a failed request. A Database
-   * is down while it restarts, so after a restart only the requests count that follow the release.
-   */
-  async #watch(site: LedgerSite): Promise<() => Promise<Outcome["tenants"][number]>> {
+  /** Returns a function that judges a tenant once the release has ended. A lost row is harm, and so is a failed request. */
+  async #watch({ tenant, site, visitor }: VisitedSite): Promise<() => Promise<TenantOutcome>> {
     const server = `pod/${site.name}-db-0`;
-    const [start, uid] = [(await site.requests()).length, await site.field(server, ".metadata.uid")];
+    const [startMs, uid] = [Date.now(), await site.field(server, ".metadata.uid")];
     const tree = ["sites", "webapps", "databases"].map((plural) => `${plural}.${this.#id}.example`).join();
     const readRevisions = () => site.field(tree, ".items[*].status.revision");
     const revisions = await readRevisions();
     return async () => {
-      const end = (await site.requests()).length;
-      await until(async () => (await site.requests()).length >= end + (this.#change.isSlow ? 30 : 4));
-      const requests = await site.requests();
-      const failedFrom = (index: number): number =>
-        requests.slice(index).filter(({ answer }) => !isServed(answer)).length;
+      const endMs = Date.now();
+      await until(() => visitor.visitsSince(endMs).length >= (this.#change.isSlow ? 30 : 4));
+      await until(
+        () => Number.isFinite(outageSecondsOf(visitor.visitsSince(startMs))) || Date.now() > endMs + patienceMs,
+      );
+      const visits = visitor.visitsSince(startMs);
+      const written = visitor.visitsSince(0).filter(({ isServed }) => isServed);
       // Rows that cannot be read count as lost.
       const table = await site
         .kubectl("exec", server, "--", "psql", "-U", "app", "-XAtc", "table public.rows")
         .catch(() => "");
       const rows = new Set(table.split("\n"));
-      const lost = requests.filter(({ row, answer }) => isServed(answer) && !rows.has(row)).length;
+      const lost = written.filter(({ row }) => !rows.has(row)).length;
       const hasRestarted = (await site.field(server, ".metadata.uid").catch(() => "")) !== uid;
+      const outageSeconds = outageSecondsOf(visits);
       return {
-        sent: requests.length - start,
-        failed: failedFrom(start),
+        name: tenant.name,
+        sent: visits.length,
+        failed: visits.filter(({ isServed }) => !isServed).length,
         lost,
-        isHarmed: lost + failedFrom(hasRestarted ? end : start) > 0,
+        outageSeconds,
+        isHarmed: lost > 0 || outageSeconds > (hasRestarted ? restartSeconds : 0),
         hasMoved: (await readRevisions()) !== revisions,
       };
     };
   }
 }
 
-function until(isDone: () => Promise<boolean>): Promise<boolean> {
-  return vi.waitUntil(isDone, { interval: 5_000, timeout: 600_000 });
+function until(isDone: () => boolean): Promise<boolean> {
+  return vi.waitUntil(isDone, { interval: 1_000, timeout: 600_000 });
 }
 
 function asRefusal(error: unknown): Omit<Outcome, "tenants"> {

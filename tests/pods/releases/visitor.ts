@@ -1,0 +1,61 @@
+import { once } from "node:events";
+import { request } from "node:http";
+import { text } from "node:stream/consumers";
+import { isServed } from "../ledger-site.ts";
+
+export interface Visit {
+  readonly row: string;
+  /** When the request was sent. */
+  readonly atMs: number;
+  readonly isServed: boolean;
+}
+
+/** Writes a row through Traefik at a fixed pace, and gives each request ten seconds. */
+export class Visitor {
+  /** If the Site moves on purpose, the visitor asks at this host whenever the first one is unknown. */
+  nextHost: string | undefined;
+  readonly host: string;
+  readonly #socketPath: string;
+  readonly #visits: Visit[] = [];
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(socketPath: string, host: string) {
+    this.#socketPath = socketPath;
+    this.host = host;
+  }
+
+  start(): void {
+    let count = 0;
+    this.#timer = setInterval(() => void this.#visit(`row-${count++}`), 3_000);
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+
+  /** The requests that have ended, in the order of sending, without those that the application loses whatever is released. */
+  visitsSince(sinceMs: number): readonly Visit[] {
+    return this.#visits.filter(({ atMs }) => atMs >= sinceMs).sort((a, b) => a.atMs - b.atMs);
+  }
+
+  async #visit(row: string): Promise<void> {
+    const atMs = Date.now();
+    let answer = await this.#write(this.host, row).catch(String);
+    if (answer.startsWith("404") && this.nextHost) answer = await this.#write(this.nextHost, row).catch(String);
+    if (answer !== "lost as usual") this.#visits.push({ row, atMs, isServed: isServed(answer) });
+  }
+
+  async #write(host: string, row: string): Promise<string> {
+    const target = { socketPath: this.#socketPath, method: "POST", path: `/cgi-bin/write?${row}`, headers: { host } };
+    const [response] = await once(request({ ...target, signal: AbortSignal.timeout(10_000) }).end(), "response");
+    return (await text(response)).trim();
+  }
+}
+
+/** The seconds from the first failed request to the lasting end of the failures: 0 without any, and infinite if they go on. */
+export function outageSecondsOf(visits: readonly Visit[]): number {
+  const first = visits.find(({ isServed }) => !isServed);
+  if (first === undefined) return 0;
+  const [next, ...later] = visits.slice(visits.findLastIndex(({ isServed }) => !isServed) + 1);
+  return next && later.length >= 7 ? Math.ceil((next.atMs - first.atMs) / 1000) : Number.POSITIVE_INFINITY;
+}
