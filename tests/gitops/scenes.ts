@@ -131,7 +131,8 @@ export function gitOpsScenes(tool: Tool): void {
 
   test("the first sync publishes the kinds and 200 instances", { timeout }, async () => {
     await repository.init();
-    await repository.run("sed -i 's/minReadySeconds: 30/minReadySeconds: 1/' kinds/*.ts");
+    // Without the return, a broken tenant waits for the revert or the undo that these scenes try.
+    await repository.run("sed -i 's/minReadySeconds: 30, returnOnFailure: true/minReadySeconds: 1/' kinds/*.ts");
     repository.edit(
       webApp,
       "metadata: { labels }, spec",

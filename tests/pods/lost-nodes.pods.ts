@@ -12,6 +12,8 @@ test.skipIf(namedContext)("a rollout and a migration name the node that they hav
   const controllers = (...args: string[]) => cluster.run(["--namespace=slipway-kinds", ...args]);
   await year.writeStarter();
   revise("kinds/database.ts", "minReadySeconds: 30", "minReadySeconds: 90, progressDeadlineSeconds: 120");
+  // A return would restart the canary's server once its node is back, during the step that allows no failed request.
+  for (const kind of ["database", "site"]) revise(`kinds/${kind}.ts`, ", returnOnFailure: true", "");
 
   // The leader and the first tenant share the second node. The other tenants are on the first, and the third is spare.
   await cluster.run(["cordon", "node", "node-3"]);

@@ -78,8 +78,8 @@ test.skipIf(namedContext)("the README's run and its module work on real pods", {
     expect.soft(isShown(printed.join("\n"), output), output).toBe(true);
     refusals.push(isRefused);
     if (!isRefused) continue;
-    await awaitReady("sites");
-    expect(await answering()).toEqual(["shop", "wiki"]);
+    const status = async () => (await run("slipway kinds status WebApp --env production")).output;
+    await expect.poll(status, { interval: 5_000 }).toContain("works again");
   }
   expect(refusals).toEqual([true, false]);
   await expect.poll(answering).toEqual(["blog", "shop", "wiki"]);

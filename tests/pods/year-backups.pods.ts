@@ -48,6 +48,8 @@ test.skipIf(namedContext)(
       cluster.run(["get", "-A", "objectstores", "-ojsonpath={.items[?(@.spec.retentionPolicy)]..accessKeyId.name}"]);
     await step("The platform ships a revision with a wrong key for the store, and undoes it", [], async () => {
       await year.each((site) => year.giveKey(site, "next-key", "nobody"));
+      // The tenant has to keep the wrong key until its metric has been read.
+      for (const kind of ["database-cluster", "site"]) revise(`kinds/${kind}.ts`, ", returnOnFailure: true", "");
       revise("environments/staging.yaml", "keySecret: backup-key", "keySecret: next-key");
       await expect(publish()).rejects.toThrow("has not reached the object store");
       expect(await keys()).toBe("next-key backup-key");

@@ -64,7 +64,9 @@ test.skipIf(namedContext)("releases lose no row and no request", { timeout: 3_60
   revise("kinds/web-app.ts", "minReadySeconds: 30", "minReadySeconds: 30, progressDeadlineSeconds: 60");
   await step("It ships a revision whose pods crash, and undoes it", [], async () => {
     await expect(publish()).rejects.toThrow("slipway kinds undo");
-    expect((await templates()).filter((template) => template.includes('["false"]'))).toHaveLength(1);
+    const tried = await each((site) => site.field("replicasets", "..command"));
+    expect(tried.filter((commands) => commands.includes('["false"]'))).toHaveLength(1);
+    await expect.poll(templates, { interval: 2_000 }).toEqual(good);
     await slipway("kinds", "undo", "WebApp", "--env=staging");
   });
   expect(await templates()).toEqual(good);

@@ -44,6 +44,7 @@ test.skipIf(!isOnPath("curl")).concurrent.for<Row>([
   ["a path with a shell's signs", "/$(false);[1]", app, proxy, /^passed/],
   ["a redirect", "/old", app, proxy, /^passed/],
   ["the application's login", "/admin", app, proxy, /^passed/],
+  ["its login on another port", "/", () => [302, "", "http://127.0.0.1:1/"], undefined, /^passed/],
   ["a missing page", "/none", app, undefined, /^1: .*answers 404.*spec\.verifyPath/],
   ["an error", "/orders", app, proxy, /^1: .*answers 503: 15 of 15/],
   ["endless redirects", "/loop", app, proxy, /^1: .*redirects without end/],

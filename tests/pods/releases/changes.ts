@@ -17,12 +17,14 @@ export interface Change {
   /** What the change puts before each host, if the visitors know of that. */
   readonly hostPrefix?: string;
   /** What `apply` has to say, so that no other error counts as a catch. */
-  readonly says?: string;
+  readonly says?: string | RegExp;
   /** Whether the fault may take minutes to show, so that no wait is shortened. */
   readonly isSlow?: boolean;
   /** Whether the manual lists it as a miss. Every other change must harm at most one tenant. */
   readonly isMissed?: boolean;
 }
+
+const failedVerification = /verify\.\S+ (has failed with the new revision|passed before the move)/;
 
 const inWebPod = (field: string): Edit => [webApp, "...spreadOut(selector)", `...spreadOut(selector), ${field}`];
 const webVariable = (name: string, value: string): Edit =>
@@ -41,7 +43,7 @@ const afterMigration = (statement: string): Edit => [
 export const badChanges: readonly Change[] = [
   {
     title: "Web pods demand TLS from a database that has none",
-    says: "passed before the move, and fails now",
+    says: failedVerification,
     edits: [webVariable("PGSSLMODE", '"require"')],
   },
   {
@@ -51,23 +53,23 @@ export const badChanges: readonly Change[] = [
   },
   {
     title: "A new sidecar exits after a minute",
-    says: "did not recover",
+    says: /did not recover|CrashLoopBackOff/,
     edits: [sidecar("sleep 60; exit 1")],
     isSlow: true,
   },
   {
     title: "The Service leads to a port where nothing listens",
-    says: "passed before the move, and fails now",
+    says: failedVerification,
     edits: [[webApp, "targetPort: port", "targetPort: 8081"]],
   },
   {
     title: "The Ingress matches only the front page",
-    says: "passed before the move, and fails now",
+    says: failedVerification,
     edits: [[webApp, '"Prefix"', '"Exact"']],
   },
   {
     title: "The Ingress gets a class that the cluster lacks",
-    says: "passed before the move, and fails now",
+    says: failedVerification,
     edits: [[config, "# ingressClassName: traefik", "ingressClassName: nginx"]],
   },
   {
@@ -93,12 +95,12 @@ export const badChanges: readonly Change[] = [
   },
   {
     title: "A new step of every migration hides the tables",
-    says: "passed before the move, and fails now",
+    says: failedVerification,
     edits: [afterMigration("alter database app set search_path = platform")],
   },
   {
     title: "The database's address gets another key in its Secret",
-    says: "passed before the move, and fails now",
+    says: failedVerification,
     edits: [[database, "DATABASE_URL:", "POSTGRES_URL:"]],
   },
   {
@@ -131,19 +133,19 @@ export const blindChanges: readonly Change[] = [
   },
   {
     title: "The Ingress names a middleware that Traefik lacks",
-    says: "passed before the move, and fails now",
+    says: failedVerification,
     edits: [
       [webApp, '"ingress", {\n      metadata,', `"ingress", { ${annotated("router.middlewares", "compress@file")}`],
     ],
   },
   {
     title: "Traefik speaks HTTPS to pods that speak HTTP",
-    says: "passed before the move, and fails now",
+    says: failedVerification,
     edits: [[webApp, '"service", {\n      metadata,', `"service", { ${annotated("service.serversscheme", "https")}`]],
   },
   {
     title: "Web pods lose the cluster's DNS",
-    says: "passed before the move, and fails now",
+    says: failedVerification,
     edits: [inWebPod('dnsPolicy: "Default"')],
   },
   {
@@ -153,7 +155,7 @@ export const blindChanges: readonly Change[] = [
   },
   {
     title: "PostgreSQL listens only on localhost",
-    says: "passed before the move, and fails now",
+    says: failedVerification,
     edits: [[postgres, '    name: "postgres",\n', 'name: "postgres", command: ["postgres", "-h", "localhost"],']],
   },
   {
@@ -166,12 +168,12 @@ export const blindChanges: readonly Change[] = [
   },
   {
     title: "The database's address names the database postgres",
-    says: "passed before the move, and fails now",
+    says: failedVerification,
     edits: [[database, "5432/app", "5432/postgres"]],
   },
   {
     title: "Web pods get a liveness probe on a wrong port",
-    says: "did not recover",
+    says: /did not recover|CrashLoopBackOff/,
     edits: [inWebContainer("livenessProbe: { tcpSocket: { port: 8081 } }")],
     isSlow: true,
   },

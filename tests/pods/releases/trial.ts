@@ -156,7 +156,8 @@ export class Trial {
 
   #publish(...flags: string[]): Promise<string> {
     const args = [bin, "apply", "kinds", "--env=production", "--yes", "--timeout=1800", ...flags];
-    return runProgram(process.execPath, args, {
+    // Building the kinds must not take the CPU from the tenants of other trials.
+    return runProgram("nice", [process.execPath, ...args], {
       cwd: this.#project,
       env: { KUBECONFIG: this.#options.cluster.kubeconfig, NO_COLOR: "1" },
     });

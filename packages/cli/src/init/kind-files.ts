@@ -16,7 +16,8 @@ export default defineKind({
   creates: ["deployments.apps", "services", "secrets"],
   rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["create"] }], // to dry-run a pod before a rollout
   // Each wave of a rollout must stay ready this long, which catches pods that fail soon after their start.
-  rollout: { minReadySeconds: 30 },
+  // An instance that a release breaks returns to the earlier code. Turn that off if pods migrate data as they start, which Slipway cannot see.
+  rollout: { minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, spec, secret, observed }) {
     const metadata = { name, labels: { app: name } };
     const containers = [{ name: "web", image: spec.image, envFrom: [{ secretRef: { name } }] }];

@@ -24,9 +24,9 @@ export default defineKind({
   status: z.object({ address: z.string().optional() }),
   columns: { Megabytes: ".spec.megabytes", Address: ".status.address" },
   creates: ["jobs.batch", "services", "statefulsets.apps"],
-  // The check before a rollout dry-runs a pod, and an undo replaces a broken one.
+  // The check before a rollout dry-runs a pod, and an undo or a return replaces a broken one.
   rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["create", "delete"] }],
-  rollout: { minReadySeconds: 30 },
+  rollout: { minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, spec: { megabytes }, config }) {
     const memcached = new Memcached(chart, "memcached", { values: { replicas: 1, memory: megabytes } });
     // The chart has no values for these fields, so they are patched in.

@@ -46,7 +46,8 @@ export default defineKind({
   holdsData: ["clusters.postgresql.cnpg.io"],
   protectedBy: "spec.deletionProtection",
   credentials: ["credentials"],
-  rollout: { minReadySeconds: 30, progressDeadlineSeconds: 3600 }, // a first backup or a restore takes its time
+  // A return cannot see what a server has changed in its data, such as their format or a stored setting.
+  rollout: { minReadySeconds: 30, returnOnFailure: true, progressDeadlineSeconds: 3600 }, // a first backup or a restore takes its time
   render(chart, { name, namespace, uid, spec, config, secret, observed, lookup, list }) {
     const where = need(config.backupStore, setUp);
     const archive = archiveName({ name, uid, version: spec.version }, where);

@@ -28,10 +28,11 @@ export default defineKind({
   columns: { Version: ".spec.version", Host: ".status.host", Dumped: ".status.lastDump" },
   creates: ["cronjobs.batch", "jobs.batch", "persistentvolumeclaims", "secrets", "services", "statefulsets.apps"],
   reads: ["statefulsets.apps"], // a restore runs beside the server whose dumps it reads
-  // The check before a rollout dry-runs a pod, and an undo replaces a broken one.
+  // The check before a rollout dry-runs a pod, and an undo or a return replaces a broken one.
   rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["create", "delete"] }],
   credentials: ["credentials"],
-  rollout: { minReadySeconds: 30 },
+  // A return cannot see what a server has changed in its data, such as their format or a stored setting.
+  rollout: { minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, namespace, spec, config, secret, observed, lookup }) {
     const labels = labelsOf(name);
     const metadata = { name, labels };

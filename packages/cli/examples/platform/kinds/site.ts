@@ -50,7 +50,8 @@ export default defineKind({
   ],
   reads: ["jobs.batch"],
   rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["create"] }], // to dry-run a pod before a rollout
-  rollout: { minReadySeconds: 30 },
+  // A Site that a release breaks returns to the earlier code, unless a changed migration has run. Slipway cannot see pods that migrate as they start.
+  rollout: { minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, namespace, spec, observed, lookup }) {
     const { migrate, database: databaseSettings, databaseCluster, cache: cacheSettings, ...webSettings } = spec;
     // The Site carries the protection, because a protected child would make its deletion hang.

@@ -46,7 +46,8 @@ export default defineKind({
   ],
   reads: ["configmaps", "secrets"], // so that a change of the tenant's own settings restarts the pods
   rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["create"] }], // to dry-run a pod before a rollout
-  rollout: { minReadySeconds: 30 },
+  // An instance that a release breaks returns to the earlier code. Turn that off if pods migrate data as they start, which Slipway cannot see.
+  rollout: { minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, namespace, spec, config }) {
     const { ingressClassName, clusterIssuer, gateway, reservedHosts } = config;
     const { replicas, maxReplicas, readinessPath: path, host } = spec;

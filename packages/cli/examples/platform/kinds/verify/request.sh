@@ -36,24 +36,21 @@ sample() {
   [ "$doubt" -lt -5 ]
 }
 
-host_of() { address=${1#*://} && echo "${address%%[:/?]*}"; }
-stays_on() { [ "$(host_of "$target")" = "$(host_of "$1")" ]; }
+# The host of an address, with its port unless that is a usual one.
+server_of() { printf '%s\n' "${1#*://}" | sed -E 's,[/?].*,,; s,:(80|443)$,,'; }
 
 # Asks the Service with $1 as the header Host, and follows the application's redirects to its own pages.
 application_works() {
-  way=service url=$SERVICE_URL$VERIFY_PATH scheme=http
+  way=service url=$SERVICE_URL$VERIFY_PATH scheme=http target=$PUBLIC_URL
   for _ in $(seq 10); do
+    case $target in https:*) scheme=https ;; esac
     sample -H "Host: $1" -H "X-Forwarded-Host: $HOST" -H "X-Forwarded-Proto: $scheme" || return 1
-    stays_on "$HOST" || stays_on "$SERVICE_URL" || return 0
-    case $scheme/$target in
-      http/https:*) scheme=https ;;
-      # An application that insists on real TLS has answered, and only the public address leads further.
-      "https/https://$1${url#"$SERVICE_URL"}" | "https/https://$1:443${url#"$SERVICE_URL"}") return 0 ;;
-    esac
-    url=$SERVICE_URL$(printf '%s\n' "$target" | sed 's|^[a-z]*://[^/?]*||')
+    case $(server_of "$target") in "$HOST" | "${SERVICE_URL#*://}") ;; *) return 0 ;; esac
+    url=$SERVICE_URL$(printf '%s\n' "$target" | sed 's,^[a-z]*://[^/?]*,,')
   done
   outcome="$SERVICE_URL$VERIFY_PATH redirects without end"
-  return 1
+  # An application that insists on real TLS has answered, and only the public address leads further.
+  [ "$scheme/$1" = "https/$HOST" ]
 }
 
 # A mesh routes by the header Host, and may know only the Service's name. With a 403, the application refuses that name.
@@ -68,7 +65,7 @@ public_address_works() {
   way=public url=$PUBLIC_URL$VERIFY_PATH
   for _ in $(seq 10); do
     sample || return 1
-    stays_on "$HOST" || return 0
+    case $(server_of "$target") in "${HOST%:*}" | "${HOST%:*}":*) ;; *) return 0 ;; esac
     url=$target
   done
   fail "$PUBLIC_URL$VERIFY_PATH redirects without end."
