@@ -7,6 +7,7 @@ import type { Comparison, Consequence } from "./consequence.ts";
 import { findContestedClaims } from "./contested-claims.ts";
 import { findCutOffServices } from "./cut-off-services.ts";
 import { findDroppedSecrets } from "./dropped-secrets.ts";
+import { findInterruptedServices } from "./interrupted-services.ts";
 import { findUnmounted } from "./mounts.ts";
 import { findMovedData } from "./moved-data.ts";
 import { changesPods, differencesOf } from "./outcome.ts";
@@ -30,6 +31,7 @@ export function compareChildren(comparison: Comparison): readonly Consequence[] 
     ...findDroppedSecrets(comparison),
     ...findContestedClaims(comparison),
     ...findCutOffServices(comparison),
+    ...findInterruptedServices(comparison),
     ...deletions.map(({ ref }): Consequence => ({ reason: "Deleted", ref })),
     ...changes.flatMap(findInterruption),
     ...changes.flatMap((change) => findRights(change, live.get(change.target.key))),

@@ -31,6 +31,8 @@ interface Deletion {
   readonly data?: string | undefined;
   /** Whether that data outlives it. @default false */
   readonly retainsData?: boolean | undefined;
+  /** Whether it is deleted before the wanted objects are ready. @default false */
+  readonly goesFirst?: boolean | undefined;
 }
 
 /** Where a container has a folder. */
@@ -86,6 +88,10 @@ export type Consequence = { readonly ref: ObjectRef } & (
   | { readonly reason: "ClaimContested"; readonly workloads: readonly ObjectRef[]; readonly isSurge: boolean }
   /** `ServiceInDoubt`: a container may listen on a port that it does not declare, or an operator may add the pods. */
   | { readonly reason: "ServiceCutOff" | "ServiceInDoubt"; readonly fact: string }
+  /** The Service has no ready endpoint until the change is complete. */
+  | { readonly reason: "ServiceInterrupted"; readonly fact: string }
+  /** The Namespace is no longer wanted. `claims` is empty if they may not be listed. */
+  | { readonly reason: "NamespaceAbandoned"; readonly claims: readonly ObjectRef[] }
   | { readonly reason: "Deleted" | "Replaced" | "Restarted" }
   | { readonly reason: "RightsChanged"; readonly isNew: boolean; readonly gains: readonly string[] }
 );

@@ -41,7 +41,7 @@ test.for<[Shape, Shape, string]>([
   [{ selector: { app: "operated" } }, { selector: { app: "gone" } }, "rejected"],
   [{}, { targetPort: 9090 }, "warned"],
   [{}, { isNested: true }, "warned"],
-  [{}, { port: "web", targetPort: "web", label: "new", selector: { app: "new" } }, ""],
+  [{}, { port: "web", targetPort: "web", label: "new", selector: { app: "new" } }, "warned"],
   [{}, { selector: { app: "web", role: "leader" }, targetPort: "sidecar" }, ""],
   [{}, { selector: { app: "operated" } }, ""],
   [{}, { selector: {} }, ""],

@@ -1,21 +1,9 @@
 /** Finds the Services that a plan cuts off from their pods. Those pods would stay ready, so no wave could notice. */
 
-import {
-  builtInScope,
-  type JsonValue,
-  jsonEquals,
-  type KubernetesObject,
-  memberAt,
-  objectsAt,
-  textAt,
-  textMapAt,
-} from "@slipway/objects";
-import { refOf } from "@slipway/objects/cluster";
-import { groupBy, isHook, isPodOf, isService, isWorkload, keyOf, podTemplatePath } from "@slipway/objects/facts";
+import { builtInScope, type JsonValue, jsonEquals, type KubernetesObject, objectsAt } from "@slipway/objects";
+import { isPodOf, isService, keyOf } from "@slipway/objects/facts";
+import { keepsRunning, selectorOf, selectsPods, type Traits, traitsOf, workloadsByNamespace } from "./backends.ts";
 import type { Comparison, Consequence } from "./consequence.ts";
-
-/** What a Service can ask of a pod: each label as `key=value`, and each declared port as `TCP:http` and `TCP:8080`. */
-type Traits = readonly string[];
 
 export function findCutOffServices({ before, after, changes = [], pods }: Comparison): readonly Consequence[] {
   const services = changes.filter(({ target }) => isService(target.ref));
@@ -57,37 +45,8 @@ export function findCutOffServices({ before, after, changes = [], pods }: Compar
   });
 }
 
-interface Workloads {
-  readonly objects: readonly KubernetesObject[];
-  selectedBy(service: KubernetesObject): readonly KubernetesObject[];
-}
-
-/** A set may have thousands of Services and workloads, so those are found by a label. */
-function workloadsByNamespace(all: readonly KubernetesObject[]): ReadonlyMap<string, Workloads> {
-  const workloads = all.filter((each) => isWorkload(refOf(each)) && !isHook(each));
-  return new Map(
-    [...groupBy(workloads, ({ metadata }) => metadata.namespace ?? "")].map(([namespace, objects]) => {
-      const entries = objects.flatMap((object) => {
-        const traits = traitsOf(object);
-        return [...new Set(traits)].map((trait) => ({ trait, traits, object }));
-      });
-      const byTrait = groupBy(entries, ({ trait }) => trait);
-      const select = (service: KubernetesObject): readonly KubernetesObject[] => {
-        const selector = selectorOf(service);
-        const [fewest = []] = selector.map((label) => byTrait.get(label) ?? []).sort((a, b) => a.length - b.length);
-        return fewest.flatMap(({ traits, object }) =>
-          selector.every((label) => traits.includes(label)) ? object : [],
-        );
-      };
-      return [namespace, { objects, selectedBy: select }];
-    }),
-  );
-}
-
 /** Neither a Job nor a workload without replicas takes over from one that keeps running. Scaling that one down is deliberate. */
 function canSucceed(workload: KubernetesObject, backends: readonly KubernetesObject[]): boolean {
-  const keepsRunning = (each: KubernetesObject): boolean =>
-    refOf(each).group !== "batch" && memberAt(each, "spec", "replicas") !== 0;
   const running = backends.filter(keepsRunning);
   return keepsRunning(workload) || running.length === 0 || running.some((each) => keyOf(each) === keyOf(workload));
 }
@@ -115,31 +74,8 @@ function findMisses(service: KubernetesObject, pods: readonly Traits[]): readonl
   );
 }
 
-function selectsPods(service: KubernetesObject): boolean {
-  return selectorOf(service).length > 0 && textAt(service, "spec", "type") !== "ExternalName";
-}
-
 function selectedBy(service: KubernetesObject, pods: readonly Traits[]): readonly Traits[] {
   const selector = selectorOf(service);
   return pods.filter((traits) => selector.every((label) => traits.includes(label)));
 }
 
-function selectorOf(service: KubernetesObject): Traits {
-  return labelsAt(service, "spec", "selector");
-}
-
-function traitsOf(podOrWorkload: KubernetesObject): Traits {
-  const pod = memberAt(podOrWorkload, ...(podTemplatePath(refOf(podOrWorkload)) ?? []));
-  const ports = ["containers", "initContainers"]
-    .flatMap((list) => objectsAt(pod, "spec", list))
-    .flatMap((container) => objectsAt(container, "ports"))
-    .flatMap(({ containerPort, name = containerPort, protocol = "TCP" }) => [
-      `${protocol}:${name}`,
-      `${protocol}:${containerPort}`,
-    ]);
-  return [...labelsAt(pod, "metadata", "labels"), ...ports];
-}
-
-function labelsAt(object: JsonValue | undefined, ...path: string[]): Traits {
-  return Object.entries(textMapAt(object, ...path)).map(([key, value]) => `${key}=${value}`);
-}

@@ -76,6 +76,10 @@ const rows: { readonly [Reason in Consequence["reason"]]: Row<Consequence & { re
   },
   DataDeleted: { topic: "Data", says: ({ data }) => `it is deleted with its data (${data})` },
   DataLeftBehind: { topic: "Data", says: ({ data }) => `it is deleted, and its data is left behind (${data})` },
+  NamespaceAbandoned: {
+    topic: "Data",
+    says: ({ claims }) => `it is left behind with ${claims.length > 0 ? `the claim ${listClaims(claims)}` : "whatever claims it has"}`,
+  },
   SecretDropped: {
     topic: "Credentials",
     says: ({ key }) => `it loses the value of secret(${JSON.stringify(key)}), which then reaches no child`,
@@ -98,6 +102,7 @@ const rows: { readonly [Reason in Consequence["reason"]]: Row<Consequence & { re
   },
   ServiceCutOff: { topic: "Interruptions", says: ({ fact }) => fact },
   ServiceInDoubt: { topic: "Interruptions", says: ({ fact }) => fact },
+  ServiceInterrupted: { topic: "Interruptions", says: ({ fact }) => `it has no ready endpoint for a while, because ${fact}` },
   Deleted: { topic: "Deletions" },
   Replaced: { topic: "Replacements", says: ({ ref }) => `it ${describeReplacement(ref)}` },
   Restarted: { topic: "Restarts" },

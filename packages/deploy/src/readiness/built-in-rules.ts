@@ -3,6 +3,7 @@
  * @see sigs.k8s.io/cli-utils, pkg/kstatus
  */
 import { findCondition, getMember, isJsonObject, memberAt } from "@slipway/objects";
+import { managedFieldsOf } from "@slipway/objects/facts";
 import { list, type Rule, type StatusView } from "./status-view.ts";
 import { failed, type Readiness, ready, waiting } from "./verdict.ts";
 
@@ -143,11 +144,20 @@ const job: Rule = (view) => {
     return ready(`Job Completed. succeeded: ${view.count("succeeded")}/${completions}`);
   }
   if (view.is("Failed") !== undefined) return failed(`Job Failed. failed: ${view.count("failed")}/${completions}`);
-  if (view.is("Suspended") !== undefined && view.spec("suspend") === true) return ready("Job is suspended");
+  if (view.is("Suspended") !== undefined && view.spec("suspend") === true) {
+    return isSuspendedByAuthor(view) ? ready("Job is suspended") : waiting("Job has not finished: somebody else, such as a queue, has suspended it");
+  }
   if (view.status("startTime") === undefined) return waiting("Job not started");
   const [succeeded, active, failures] = ["succeeded", "active", "failed"].map((name) => view.count(name));
   return waiting(`Job in progress. success:${succeeded}, active: ${active}, failed: ${failures}`);
 };
+
+/** Without the input, the field managers tell who has suspended a Job. A field that admission has added has none. */
+function isSuspendedByAuthor({ object, context: { input } }: StatusView): boolean {
+  if (input !== undefined) return memberAt(input, "spec", "suspend") === true;
+  const authors = managedFieldsOf(object).filter(({ fieldsV1 }) => memberAt(fieldsV1, "f:spec", "f:template", "f:spec", "f:containers"));
+  return authors.length === 0 || authors.some(({ fieldsV1 }) => memberAt(fieldsV1, "f:spec", "f:suspend"));
+}
 
 /** Both conditions have to hold: a definition whose names are refused later stays Established. */
 const customResourceDefinition: Rule = (view) => {

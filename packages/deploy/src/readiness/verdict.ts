@@ -24,6 +24,8 @@ export type ReadinessRule = (object: KubernetesObject) => Readiness;
 export type ReadinessRules = ReadonlyMap<string, ReadinessRule>;
 
 export interface ReadinessContext {
+  /** The object as it was applied. It tells whether a Job is meant to be suspended. @default its field managers tell */
+  readonly input?: KubernetesObject | undefined;
   /** Asked before the rules for kinds and conditions. @default none */
   readonly rule?: ReadinessRule | undefined;
   /**

@@ -29,10 +29,15 @@ function describeField(field: string, from: JsonObject, to: JsonObject): readonl
   const rulesOf = (schema: JsonObject): readonly string[] =>
     objectsAt(schema, "x-kubernetes-validations").map(({ rule }) => String(rule));
   const [required, nowRequired] = [textsAt(from, "required"), textsAt(to, "required")];
+  // The server stores a default in the instance, where it cannot be told from a value that the tenant has chosen.
+  const reach = (keyword: string): string =>
+    keyword === "default" && from.default !== undefined && field.startsWith("spec")
+      ? ", only for new instances: existing ones keep their stored value"
+      : "";
   return [
     ...Object.keys({ ...from, ...to })
       .filter((keyword) => !otherKeywords.test(keyword))
-      .flatMap((keyword) => describeValueChange(`the ${keyword} of ${field}`, from[keyword], to[keyword])),
+      .flatMap((keyword) => describeValueChange(`the ${keyword} of ${field}`, from[keyword], to[keyword]).map((text) => text + reach(keyword))),
     ...without(nowRequired, required).map((name) => `${field}.${name} is now required`),
     ...without(required, nowRequired).flatMap((name) =>
       schemaAt(to, [name]) ? `${field}.${name} is no longer required` : [],

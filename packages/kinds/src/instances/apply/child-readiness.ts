@@ -135,7 +135,7 @@ export class ChildReadiness {
    * @param entry what the pass records about the child
    */
   judge(change: Change, live: KubernetesObject, entry: RecordEntry): void {
-    const { key, ref } = change.target;
+    const { key, ref, body: input } = change.target;
     const { parent, cause, host } = this.#context;
     const now = host.now();
     const [childRule, kindRule] = [this.#context.rendered.ruleOf?.(live), this.#rules?.get(formatGroupKind(ref))];
@@ -144,8 +144,8 @@ export class ChildReadiness {
     const rule = ownRule ?? kindRule;
     const ageMs = now.getTime() - Date.parse(live.metadata.creationTimestamp ?? "");
     const reportsConditions = isCustom(live) && Math.abs(ageMs) < firstConditionMs; // the server's clock may be ahead
-    const present = readinessOf(live, { rule, reportsConditions });
-    const isBuiltIn = present.state === readinessOf(live).state;
+    const present = readinessOf(live, { rule, reportsConditions, input });
+    const isBuiltIn = present.state === readinessOf(live, { input }).state;
     const before = this.#context.recorded.get(key);
     const mustRun = rule === undefined && isWorkload(ref) && !isJob(ref);
     const unsteady = mustRun && present.state === "ready" ? this.#unsteady.get(key) : undefined;

@@ -27,6 +27,7 @@ export const consequenceVerdicts: Partial<
   DataDeleted: { code: "refused", rollback: "refused", undo: "withheld", edit: "said", other: "withheld" },
   ClaimsScaledAway: { code: "refused", rollback: "withheld", undo: "withheld", edit: "said", other: "withheld" },
   DataFolderChanged: { ...forCode, rollback: "said" },
+  NamespaceAbandoned: forCode,
   SecretIgnored: forCode,
   ServiceCutOff: forCode,
 };

@@ -91,7 +91,7 @@ export class HookObjects {
     const readiness = new ChildReadiness({ ...this.#context, recorded: new Map() }, readinessRules);
     readiness.judge({ action: "create", target }, live, { ref: target.ref, uid: "" });
     const wait = await readiness.findWait([target], []);
-    // A suspended Job counts as a ready child, but it has not run.
+    // A Job that its author has suspended counts as a ready child, but it has not run.
     if (wait !== undefined || !isJob(target.ref) || isCompleteJob(live)) return wait;
     return { message: `${formatReference(target.ref)}: it has not completed`, hasFailed: false, live };
   }

@@ -88,7 +88,7 @@ export async function planPass(context: PassContext): Promise<PassPlan> {
   const refusedCosts = costs.filter(
     ({ verdict, reason }) => verdict === "refused" && (context.preview || reason !== "ClaimsScaledAway"),
   );
-  const unmounts = refusedCosts.some((each) => "mount" in each);
+  const unmounts = refusedCosts.some((each) => "mount" in each || each.reason === "NamespaceAbandoned");
   if (tooMany !== undefined && !unmounts) return refuse({ is: "too many deletions", reason: tooMany }, costs);
   for (const scaling of keptScalings(costs)) {
     const index = restarting.targets.findIndex(({ key }) => key === formatObjectKey(scaling.ref));

@@ -20,6 +20,7 @@ import {
   mayBeAddedByOthers,
   withChildrenAfter,
 } from "../consequences/before-and-after.ts";
+import { findAbandonedNamespaces } from "../consequences/abandoned-namespaces.ts";
 import { allowsDataPath, allowsUnmounting, podAndClaimListerOf } from "../consequences/claims.ts";
 import { findAnyData, findLostData } from "../consequences/find-data.ts";
 import { type ConsequenceVerdict, consequenceVerdictOf, type JudgedConsequence } from "../consequences/verdicts.ts";
@@ -28,6 +29,7 @@ import { isProvisionalRender } from "../render/extent.ts";
 import { findSecretUse } from "../render/render-instance.ts";
 import type { PreparedPass } from "../targets.ts";
 import { type DroppedChild, droppedChildFactsOf, examineDroppedChild } from "./find-dropped.ts";
+import { decideDroppedChild } from "./prune-rules.ts";
 import { areReplicasAlreadyKept } from "./keep-replicas.ts";
 
 export interface RenderConsequences {
@@ -87,7 +89,13 @@ export async function findRenderConsequences(
     const consequence = await confirm(found, changes, context);
     if (consequence !== undefined) costs.push({ ...consequence, verdict: judge(consequence, facts, context) });
   }
+  if (!mayBeReturn(context)) costs.push(...(await findAbandonedNamespaces(objects, asker, context)));
   return { costs, gained };
+}
+
+/** In a pass, only the mark of new code tells a parent's release from its way back. */
+function mayBeReturn({ preview, cause }: PassContext): boolean {
+  return !preview && !cause.by.has("revision") && !cause.isNewCode;
 }
 
 type Deletion = NonNullable<Comparison["deletions"]>[number] & { readonly isAllowed: boolean };
@@ -112,6 +120,7 @@ async function findDeletions(
         ref,
         data: found?.isCertain ? found.fact : undefined,
         retainsData: found !== lost,
+        goesFirst: decideDroppedChild({ ...child, ...facts, others: "waiting" }).goes,
         isAllowed: true,
       });
     } else if (isNew && consequenceVerdictOf("DataDeleted", asker) === "refused")
@@ -150,9 +159,7 @@ function judge(consequence: Consequence, facts: Facts, context: PassContext): Co
   const claimOf = (each: typeof ref): readonly KubernetesObject[] => [claims?.get(formatObjectKey(each)) ?? []].flat();
   const wanted = [...prepared.targets, ...prepared.hooks].map(({ body }) => body);
   if (consequence.reason === "DataFolderChanged") {
-    // In a pass, only the mark of new code tells a parent's release from its way back.
-    const mayBeReturn = !context.preview && !context.cause.by.has("revision") && !context.cause.isNewCode;
-    if (mayBeReturn || allowsDataPath(consequence.to, [...wanted, ...claimOf(ref)], context)) return "said";
+    if (mayBeReturn(context) || allowsDataPath(consequence.to, [...wanted, ...claimOf(ref)], context)) return "said";
   }
   if (reason === "ClaimUnmounted" || reason === "ClaimCovered") {
     if (allowsUnmounting(ref, [...wanted, ...claimOf(ref)], context)) return "said";

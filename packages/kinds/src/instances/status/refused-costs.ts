@@ -17,6 +17,7 @@ import { kubectlArgumentsFor } from "../../record/kubectl-arguments.ts";
 import type { PassContext } from "../context.ts";
 import { successorVolumesOf } from "./claim-successors.ts";
 import {
+  abandonSnippet,
   annotateSnippet,
   claimCommands,
   dataPathSnippet,
@@ -56,6 +57,7 @@ export function describeRefusedConsequences(
   const deleted = having("DataDeleted").filter((each) => !isSettled(each));
   const cutOff = deleted.length > 0 ? [] : having("ServiceCutOff");
   return [
+    ...having("NamespaceAbandoned").flatMap((each) => describeAbandoned(each, setting)),
     ...byVolume(unmounted).flatMap((some) => describeUnmounted(some, unmounted, setting)),
     ...byVolume(having("ClaimCovered")).flatMap((some) => describeCovered(some, setting)),
     ...byVolume(having("DataFolderChanged")).flatMap((some) => describeRepointed(some, setting)),
@@ -168,6 +170,17 @@ function namesOf(found: readonly Consequence[]): string {
 function adviseUnmounting(found: OfMounts<{ readonly mount: Mount }>, setting: Setting, lead: string): string {
   const line = setting.isParents ? undefined : unmountSnippet(found[0].mount, setting);
   return line ? `${lead} ${line}` : `run ${unmountCommand(found.map(({ mount }) => mount))}.`;
+}
+
+function describeAbandoned({ ref, claims }: Having<"NamespaceAbandoned">, setting: Setting): readonly string[] {
+  const namespace = { apiVersion: "v1", kind: ref.kind, metadata: { name: ref.name } };
+  const line = setting.isParents ? undefined : abandonSnippet(namespace, setting);
+  const consent = line ? `${pasteSnippetAdvice} ${line}` : `run ${remedy("ReleaseClaim", `namespace ${ref.name}`)}.`;
+  const content = claims.length > 0 ? `which holds the claim ${listClaims(claims)}` : "whose claims may not be listed";
+  return [
+    `the new code would abandon ${shortName(ref)}, ${content}.`,
+    `To keep it, go on rendering it under that name. Only if its data is to be left behind, ${consent}`,
+  ];
 }
 
 function describeDeleted(found: readonly Having<"DataDeleted">[]): readonly string[] {

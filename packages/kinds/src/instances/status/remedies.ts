@@ -37,6 +37,12 @@ export function unmountSnippet(
   return carrier && remedy("AllowUnmount", carrier, JSON.stringify(pattern));
 }
 
+/** The call of `annotate` that allows abandoning a Namespace, or `undefined` if no child is left to carry the annotation. */
+export function abandonSnippet(namespace: KubernetesObject, rendering: RenderedInstance): string | undefined {
+  const carrier = carrierFor(namespace, rendering);
+  return carrier && remedy("AllowUnmount", carrier, JSON.stringify(patternOf(nameOf(namespace), rendering.instance)));
+}
+
 /** The call of `annotate` that allows another data path, or `undefined` if no child is left to carry the annotation. */
 export function dataPathSnippet({ workload }: Mount, path: string, rendering: RenderedInstance): string | undefined {
   const carrier = carrierFor(workload, rendering);
