@@ -10,6 +10,22 @@ groups:
         annotations:
           summary: No controller runs the kinds, so no instance is changed or repaired.
           description: "Run: slipway doctor"
+      - alert: SlipwayInstanceHarmed
+        # The range bridges the gap between two leaders.
+        expr: max by (definition, namespace, name) (max_over_time(slipway_kinds_instance_harmed[2m])) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "A release has broken {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.name }} of {{ $labels.definition }}."
+          description: "Run: slipway kinds status {{ $labels.definition }}"
+      - alert: SlipwayApprovalWaiting
+        expr: max by (definition) (slipway_kinds_approval_waiting) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The release of {{ $labels.definition }} waits for an approval.
+          description: "Run: slipway kinds status {{ $labels.definition }}"
       - alert: SlipwayRolloutStopped
         expr: max by (definition, phase) (slipway_kinds_definition_phase{phase=~"Stopped|Refused"}) == 1
         for: 5m

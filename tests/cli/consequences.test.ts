@@ -394,3 +394,60 @@ test("the plan of a set says what its change costs, and refuses none of it", asy
     { topic: "Rights", object: "Role/default/web", text: "it now allows list secrets" },
   ]);
 });
+
+test("new code abandons a Namespace with claims only with the consent that its refusal offers", async () => {
+  const team = (prefix: string, annotations = {}) =>
+    folder.kind(
+      `team-${count++}.ts`,
+      `kind: "Team", scope: "Cluster", ${spec}, creates: ["namespaces"],
+      render(chart, { name }) {
+        new ApiObject(chart, "home", { apiVersion: "v1", kind: "Namespace", metadata: { name: "${prefix}-" + name, annotations: ${JSON.stringify(annotations)} } });
+      }`,
+    );
+  await using cluster = await open("Store");
+  const { client } = cluster;
+  await cluster.publish(team("old"));
+  await client.create({ apiVersion: "acme.example/v1", kind: "Team", metadata: { name: "a" }, spec: {} });
+  await cluster.reach({ ...ref("Team"), namespace: "" }, isReady);
+  expect((await cluster.plan(team("new"))).code).toBe(0);
+
+  const disk = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  await client.create({
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { name: "ledger", namespace: "old-a" },
+    spec: disk,
+  });
+  expect(await cluster.publish(team("new"))).toMatch(
+    /^RevisionRejected: .*abandon Namespace\/old-a, which holds the claim ledger.*"slipway\/unmount": "old-\{name\}"/s,
+  );
+  expect((await cluster.plan(team("new", { "slipway/unmount": "other" }))).code).toBe(1);
+  expect(await cluster.plan(team("new", { "slipway/unmount": "ledger" }))).toMatchObject({
+    code: 0,
+    output: expect.stringContaining("is left behind with the claim ledger"),
+  });
+  expect(await cluster.publish(team("new", { "slipway/unmount": "old-{name}" }))).toMatch(/^Ready/);
+  expect(await cluster.publish(team("new"))).toMatch(/^Ready/);
+});
+
+const returns = "rollout: { returnOnFailure: true },";
+
+test.for([
+  { has: "the setting", inner: returns, outer: "", warns: true },
+  { has: "an outer kind with the setting", inner: "", outer: returns, warns: true },
+  { has: "no setting", inner: "", outer: "", warns: false },
+  {
+    has: "the right",
+    inner: 'rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["delete"] }],',
+    outer: returns,
+    warns: false,
+  },
+])("whether check warns that a StatefulSet cannot return if its kind has $has", async ({ inner, outer, warns }) => {
+  const modules = [
+    folder.kind(`inner-${count++}.ts`, `kind: "Store", creates: ["statefulsets.apps"], ${inner}`),
+    folder.kind(`outer-${count++}.ts`, `kind: "Shop", creates: ["stores.acme.example"], ${outer}`),
+  ];
+  const { host, stdout, stderr } = streams(folder.path);
+  expect(await main(["check", ...modules], host)).toBe(0);
+  expect(/warning: Store may not delete pods/.test(stdout() + stderr())).toBe(warns);
+});

@@ -55,7 +55,7 @@ const table: Record<Setting, readonly [Claim, ...Claim[]]> = {
     { to: object(untitled), refused: /spec.title would be removed/ },
     {
       to: object({ ...fields, replicas: { ...integer, default: 2 } }),
-      said: atOnce("default of spec.replicas goes from 1 to 2"),
+      said: atOnce("default of spec.replicas goes from 1 to 2, only for new instances"),
     },
     {
       to: object({ ...fields, title: { ...text, "x-kubernetes-validations": [{ rule: "self == oldSelf" }] } }),

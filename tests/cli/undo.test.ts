@@ -33,7 +33,9 @@ test("the plan names the changes and the defaults that stay, and --dry-run chang
   const plan = await run(0, "kinds", "undo", "Site", "--dry-run");
   expect(plan).toContain('data.value: "80" → "8080"');
   expect(plan).not.toContain("spec.variable");
-  expect(plan).toMatch(/Not taken back\n.*default of spec.port goes from 8080 to 80\n.*without spec.ingressClassName/);
+  expect(plan).toMatch(
+    /Not taken back\n.*default of spec.port goes from 8080 to 80, only for new instances.*\n.*without spec.ingressClassName/,
+  );
   expect(await run(0, "kinds", "status", "Site")).not.toMatch(/withdrawn/i);
 });
 

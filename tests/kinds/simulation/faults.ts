@@ -47,6 +47,10 @@ export class FaultyController {
     this.#log = log;
   }
 
+  statistics(): ReturnType<KindsController["statistics"]> | undefined {
+    return this.#process?.controller?.statistics();
+  }
+
   /** Whether it runs, and no fault is under way. */
   get isWell(): boolean {
     return this.#process !== undefined && Date.now() >= Math.max(this.#outageUntil, ...this.lagsUntil.values());

@@ -166,7 +166,11 @@ class Wait {
   #judge(entry: Pending, object: KubernetesObject): Readiness {
     const { target, reportsConditions, oldFailure, oldStatus, operatorReported } = entry;
     const rule = this.#options.rules?.get(formatGroupKind(target.ref));
-    const readiness = unlessFallenSilent(readinessOf(object, { reportsConditions, rule }), object, operatorReported);
+    const readiness = unlessFallenSilent(
+      readinessOf(object, { reportsConditions, rule, input: target.body }),
+      object,
+      operatorReported,
+    );
     const isFinal = readiness.state === "ready" || readiness.state === "failed";
     if (isFinal && oldStatus !== undefined && this.#elapsedMs < outdatedMs) return outdated;
     const failure = readiness.state === "failed" ? failureOf(object) : undefined;

@@ -78,4 +78,3 @@ function selectedBy(service: KubernetesObject, pods: readonly Traits[]): readonl
   const selector = selectorOf(service);
   return pods.filter((traits) => selector.every((label) => traits.includes(label)));
 }
-

@@ -31,14 +31,19 @@ function objectsOf(shape: Shape): [service: KubernetesObject, workload: Kubernet
     spec: { ...spec, template: { metadata: { labels }, spec: { containers: [{ image, ports }] } } },
     status: { desiredNumberScheduled: 3 },
   });
-  const served = { selector: labels, ports: targets.map((targetPort, at) => ({ name: `p${at}`, port: 80 + at, targetPort })) };
+  const served = {
+    selector: labels,
+    ports: targets.map((targetPort, at) => ({ name: `p${at}`, port: 80 + at, targetPort })),
+  };
   const service = { apiVersion: "v1", kind: "Service", metadata: { namespace: "a", name: "web" }, spec: served };
   return [service, workload(name, image), ...(hasTwin ? [workload("twin", "web:1")] : [])];
 }
 
 const image = "web:2";
 const recreate = { strategy: { type: "Recreate" } };
-const rolling = (replicas: number, rollingUpdate: JsonObject): Shape => ({ spec: { replicas, strategy: { rollingUpdate } } });
+const rolling = (replicas: number, rollingUpdate: JsonObject): Shape => ({
+  spec: { replicas, strategy: { rollingUpdate } },
+});
 const labels = { app: "web", tier: "front" };
 const other = { name: "web", containerPort: 9090 };
 
@@ -56,7 +61,12 @@ test.for<[string, Shape, Shape, string?]>([
   ["a StatefulSet of two", { kind: "StatefulSet", spec: { replicas: 2 } }, { image }],
   ["OnDelete", { kind: "StatefulSet", spec: { updateStrategy: { type: "OnDelete" } } }, { image }],
   ["a DaemonSet", { kind: "DaemonSet" }, { image }],
-  ["a DaemonSet at once", { kind: "DaemonSet", spec: { updateStrategy: { rollingUpdate: { maxUnavailable: "100%" } } } }, { image }, "100%"],
+  [
+    "a DaemonSet at once",
+    { kind: "DaemonSet", spec: { updateStrategy: { rollingUpdate: { maxUnavailable: "100%" } } } },
+    { image },
+    "100%",
+  ],
   ["no replicas", {}, { spec: { replicas: 0 } }, "scaled to 0"],
   ["a narrower selector", {}, { labels }, "selector app=web,tier=front"],
   ["a narrower selector that waits for its pods", {}, { labels, serviceWaits: true }],
@@ -80,5 +90,7 @@ test.for<[string, Shape, Shape, string?]>([
   });
   const deletions = to.name ? [{ ref: refOf(before[1]), goesFirst: to.goesFirst }] : [];
   const found = findInterruptedServices({ before, after, changes, deletions, manager: "test" });
-  expect(found.map(describeConsequence)).toEqual(said ? [{ topic: "Interruptions", text: expect.stringContaining(said) }] : []);
+  expect(found.map(describeConsequence)).toEqual(
+    said ? [{ topic: "Interruptions", text: expect.stringContaining(said) }] : [],
+  );
 });

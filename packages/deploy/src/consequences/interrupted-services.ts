@@ -1,6 +1,14 @@
 /** Finds the Services that have no ready endpoint while a change is made. They work again afterwards, so no wave could notice. */
 
-import { formatObjectKey, type JsonObject, type JsonValue, type KubernetesObject, numberAt, type ObjectKey, objectsAt } from "@slipway/objects";
+import {
+  formatObjectKey,
+  type JsonObject,
+  type JsonValue,
+  type KubernetesObject,
+  numberAt,
+  type ObjectKey,
+  objectsAt,
+} from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isService, keptPodsOf, keyOf } from "@slipway/objects/facts";
 import type { Change } from "../model/change.ts";
@@ -21,14 +29,21 @@ interface Transition {
   readonly successors: readonly KubernetesObject[];
 }
 
-export function findInterruptedServices({ before, after, changes = [], deletions = [] }: Comparison): readonly Consequence[] {
+export function findInterruptedServices({
+  before,
+  after,
+  changes = [],
+  deletions = [],
+}: Comparison): readonly Consequence[] {
   const services = before.filter((each) => isService(refOf(each)) && selectsPods(each));
   if (services.length === 0) return [];
   const changeAt = new Map(changes.map((change) => [change.target.key, change]));
   const goingFirst = new Set(deletions.flatMap(({ ref, goesFirst }) => (goesFirst ? formatObjectKey(ref) : [])));
   const whyDown = (workload: KubernetesObject): string | undefined => {
     const change = changeAt.get(keyOf(workload));
-    const fact = goingFirst.has(keyOf(workload)) ? "is deleted before its successor is ready" : change && whyAllPodsStop(change, workload);
+    const fact = goingFirst.has(keyOf(workload))
+      ? "is deleted before its successor is ready"
+      : change && whyAllPodsStop(change, workload);
     return fact && `${shortName(refOf(workload))} ${fact}`;
   };
   const [earlier, later] = [workloadsByNamespace(before.filter(keepsRunning)), workloadsByNamespace(after)];
@@ -90,7 +105,9 @@ function whyAllPodsStop(change: Change, live: KubernetesObject): string | undefi
   const [unavailable, surge] = ["maxUnavailable", "maxSurge"].map((name) => setting(strategy, "rollingUpdate", name));
   const ifAllOf = (pods: number, stopped: number): string | undefined => {
     if (pods === 0 || stopped < pods) return undefined;
-    return pods === 1 ? "stops its only pod before the new one is ready" : `may stop all its pods at once, with maxUnavailable ${unavailable}`;
+    return pods === 1
+      ? "stops its only pod before the new one is ready"
+      : `may stop all its pods at once, with maxUnavailable ${unavailable}`;
   };
   switch (live.kind) {
     case "Deployment": {

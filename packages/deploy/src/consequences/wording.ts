@@ -78,7 +78,8 @@ const rows: { readonly [Reason in Consequence["reason"]]: Row<Consequence & { re
   DataLeftBehind: { topic: "Data", says: ({ data }) => `it is deleted, and its data is left behind (${data})` },
   NamespaceAbandoned: {
     topic: "Data",
-    says: ({ claims }) => `it is left behind with ${claims.length > 0 ? `the claim ${listClaims(claims)}` : "whatever claims it has"}`,
+    says: ({ claims }) =>
+      `it is left behind with ${claims.length > 0 ? `the claim ${listClaims(claims)}` : "whatever claims it has"}`,
   },
   SecretDropped: {
     topic: "Credentials",
@@ -102,7 +103,10 @@ const rows: { readonly [Reason in Consequence["reason"]]: Row<Consequence & { re
   },
   ServiceCutOff: { topic: "Interruptions", says: ({ fact }) => fact },
   ServiceInDoubt: { topic: "Interruptions", says: ({ fact }) => fact },
-  ServiceInterrupted: { topic: "Interruptions", says: ({ fact }) => `it has no ready endpoint for a while, because ${fact}` },
+  ServiceInterrupted: {
+    topic: "Interruptions",
+    says: ({ fact }) => `it has no ready endpoint for a while, because ${fact}`,
+  },
   Deleted: { topic: "Deletions" },
   Replaced: { topic: "Replacements", says: ({ ref }) => `it ${describeReplacement(ref)}` },
   Restarted: { topic: "Restarts" },

@@ -145,7 +145,9 @@ const job: Rule = (view) => {
   }
   if (view.is("Failed") !== undefined) return failed(`Job Failed. failed: ${view.count("failed")}/${completions}`);
   if (view.is("Suspended") !== undefined && view.spec("suspend") === true) {
-    return isSuspendedByAuthor(view) ? ready("Job is suspended") : waiting("Job has not finished: somebody else, such as a queue, has suspended it");
+    return isSuspendedByAuthor(view)
+      ? ready("Job is suspended")
+      : waiting("Job has not finished: somebody else, such as a queue, has suspended it");
   }
   if (view.status("startTime") === undefined) return waiting("Job not started");
   const [succeeded, active, failures] = ["succeeded", "active", "failed"].map((name) => view.count(name));
@@ -155,7 +157,9 @@ const job: Rule = (view) => {
 /** Without the input, the field managers tell who has suspended a Job. A field that admission has added has none. */
 function isSuspendedByAuthor({ object, context: { input } }: StatusView): boolean {
   if (input !== undefined) return memberAt(input, "spec", "suspend") === true;
-  const authors = managedFieldsOf(object).filter(({ fieldsV1 }) => memberAt(fieldsV1, "f:spec", "f:template", "f:spec", "f:containers"));
+  const authors = managedFieldsOf(object).filter(({ fieldsV1 }) =>
+    memberAt(fieldsV1, "f:spec", "f:template", "f:spec", "f:containers"),
+  );
   return authors.length === 0 || authors.some(({ fieldsV1 }) => memberAt(fieldsV1, "f:spec", "f:suspend"));
 }
 

@@ -282,9 +282,19 @@ test.for<{ by: string; owned: JsonObject[]; asked?: boolean; state: string }>([
   { by: "admission, against its input", owned: [{ ...pods, ...suspend }], asked: false, state: "waiting" },
   { by: "its input", owned: [pods], asked: true, state: "ready" },
 ])("a Job that is suspended by $by is $state", ({ owned, asked, state }) => {
-  const managedFields = owned.map((fields, at) => ({ manager: `m${at}`, operation: "Apply", fieldsV1: { "f:spec": fields } }));
+  const managedFields = owned.map((fields, at) => ({
+    manager: `m${at}`,
+    operation: "Apply",
+    fieldsV1: { "f:spec": fields },
+  }));
   const status = { conditions: [{ type: "Suspended", status: "True" }] };
-  const job = { apiVersion: "batch/v1", kind: "Job", metadata: { name: "j", managedFields }, spec: { suspend: true }, status } as KubernetesObject;
+  const job = {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { name: "j", managedFields },
+    spec: { suspend: true },
+    status,
+  } as KubernetesObject;
   const input = asked === undefined ? undefined : { ...job, spec: { suspend: asked } };
   expect(readinessOf(job, { input }).state).toBe(state);
 });

@@ -32,6 +32,7 @@ export async function warnAfterTrials(
   host: Pick<InputHost, "warn" | "cwd">,
 ): Promise<void> {
   const { logTrials } = await import("@slipway/kinds/publish");
+  const { describeBlockedReturns } = await import("./blocked-returns.ts");
   const { instanceCrd } = await import("@slipway/kinds/build");
   const trials = Array.from(
     kinds,
@@ -70,4 +71,5 @@ export async function warnAfterTrials(
     },
   );
   await logTrials(trials, warningsTo(host));
+  for (const text of describeBlockedReturns([...kinds.values()])) warningsTo(host)(`warning: ${text}`);
 }

@@ -45,6 +45,9 @@ export type ReleaseRecord = {
   /** Since when the next turn has waited for the verifications of its trees, in milliseconds since 1970. */
   readonly dueMs?: number | undefined;
 
+  /** The trees with a root of this kind that any release has broken, and that do not work again yet. */
+  readonly harmed?: readonly HarmedTree[] | undefined;
+
   readonly turn?: Turn | undefined;
   /** The trees that have got the revision because another release had broken them. */
   readonly mends?: readonly PossibleFix[] | undefined;
@@ -120,4 +123,12 @@ export type Hindrance = {
   readonly why: string;
   /** When to judge again, in milliseconds since 1970. @default never, because the traces of a migration may vanish */
   readonly untilMs?: number | undefined;
+};
+
+export type HarmedTree = {
+  /** The key and the uid of the tree's root. */
+  readonly key: string;
+  readonly uid: string;
+  /** The verifications that have yet to pass again: `DEFINITION NAME`. */
+  readonly verifications: readonly string[];
 };

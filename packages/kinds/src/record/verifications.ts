@@ -58,6 +58,8 @@ export type Verification = {
   readonly form?: string | undefined;
   readonly before?: VerificationResult | undefined;
   readonly after?: VerificationResult | undefined;
+  /** Whether a run that no release has asked for has passed since those results. */
+  readonly hasPassedByHand?: boolean | undefined;
   readonly postponed?: Postponement | undefined;
   readonly running?: OpenVerificationRun | undefined;
 };

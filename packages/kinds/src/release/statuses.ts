@@ -2,12 +2,13 @@
 
 import { definitionStatusOf, type RolloutStatus } from "../definition/definition-status.ts";
 import type { ReconcileOutcome } from "../definition/outcome.ts";
+import { harmedTreesOf } from "./decide/harm.ts";
 import { nextReleaseState } from "./decide/next-state.ts";
 import { returnLookMs } from "./decide/recovery.ts";
 import type { ScheduledRelease } from "./decide/schedule.ts";
 import { returnsOnFailure } from "./decide/settings.ts";
 import type { Kind } from "./stored/kind.ts";
-import { formatReleaseState } from "./stored/release-state.ts";
+import { formatReleaseState, unlessEmpty } from "./stored/release-state.ts";
 import { releaseReportOf } from "./view/report.ts";
 import { describeStop } from "./view/stops.ts";
 
@@ -27,6 +28,7 @@ const lookMs = { settling: 2_000, gate: 60_000 } as const;
 
 /** The statuses to write, in their order. A refused definition gets none. Any prefix of the result is safe for a new leader. */
 export function statusWritesOf(all: readonly ScheduledRelease[]): readonly KindStatusWrite[] {
+  const steps = all.map(({ step }) => step);
   const writes = all.flatMap((scheduled) =>
     scheduled.release.kinds
       .filter(({ refusal }) => refusal !== "other")
@@ -35,6 +37,7 @@ export function statusWritesOf(all: readonly ScheduledRelease[]): readonly KindS
         const state = nextReleaseState(kind, scheduled, (stop) => describeStop(stop, release));
         const { outcome, ...report } = releaseReportOf(kind, state, scheduled, all);
         const { gate } = report;
+        const harmed = unlessEmpty(harmedTreesOf(kind, release.snapshot, steps));
         const untilMs = (step.do === "wait" && step.untilMs) || Date.parse(gate?.until ?? "") || Infinity;
         const mostMs = gate === undefined ? Infinity : gate.reason === "Settling" ? lookMs.settling : lookMs.gate;
         const delayMs = Math.min(untilMs - release.snapshot.nowMs, mostMs, delayForReturns(scheduled));
@@ -42,7 +45,7 @@ export function statusWritesOf(all: readonly ScheduledRelease[]): readonly KindS
         return {
           kind,
           scheduled,
-          status: { ...formatReleaseState(state), ...report },
+          status: { ...formatReleaseState({ ...state, harmed }), ...report },
           outcome,
           isStable,
           delayMs: delayMs < Infinity ? delayMs : undefined,

@@ -37,7 +37,11 @@ function describeField(field: string, from: JsonObject, to: JsonObject): readonl
   return [
     ...Object.keys({ ...from, ...to })
       .filter((keyword) => !otherKeywords.test(keyword))
-      .flatMap((keyword) => describeValueChange(`the ${keyword} of ${field}`, from[keyword], to[keyword]).map((text) => text + reach(keyword))),
+      .flatMap((keyword) =>
+        describeValueChange(`the ${keyword} of ${field}`, from[keyword], to[keyword]).map(
+          (text) => text + reach(keyword),
+        ),
+      ),
     ...without(nowRequired, required).map((name) => `${field}.${name} is now required`),
     ...without(required, nowRequired).flatMap((name) =>
       schemaAt(to, [name]) ? `${field}.${name} is no longer required` : [],

@@ -3,6 +3,7 @@
 import type { CachedClient, ControllerHost } from "@slipway/controller";
 import { customResourceDefinitions } from "@slipway/controller/kinds";
 import type { KubeClient } from "@slipway/objects";
+import { definitionStatusOf } from "../../definition/definition-status.ts";
 import { type KindDefinition, kindDefinitionKind, kindUser } from "../../definition/kind-definition.ts";
 import { ReadBudget } from "../../instances/cache/read-budget.ts";
 import { RecentLists } from "../../instances/cache/recent-lists.ts";
@@ -46,6 +47,9 @@ export interface KindStatistics {
   readonly stalled?: number | undefined;
   readonly problems?: InstanceProblems | undefined;
   readonly phase?: KindPhase | undefined;
+  /** The instances that a release has broken and that do not work again yet, as `namespace/name`. */
+  readonly harmed?: readonly string[] | undefined;
+  readonly awaitsApproval?: boolean | undefined;
 }
 
 export interface KindRunner {
@@ -130,6 +134,7 @@ export class KindRunners implements AsyncDisposable {
           instances.set(reason, (instances.get(reason) ?? 0) + 1);
         }
         const stalled = all.filter(({ isStalled }) => isStalled).length;
+        const { release, gate } = definitionStatusOf(stored).rollout ?? {};
         return {
           definition,
           queueLength: controller?.queueLength ?? 0,
@@ -137,6 +142,8 @@ export class KindRunners implements AsyncDisposable {
           stalled,
           problems: instanceProblemsOf(all),
           phase: kindPhaseOf(stored),
+          harmed: release?.harmed?.map(({ key }) => key),
+          awaitsApproval: gate?.reason === "Approval",
         };
       });
   }

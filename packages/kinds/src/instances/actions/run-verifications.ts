@@ -85,9 +85,15 @@ export class VerificationRunner {
   #afterRunByHand(stored: Verification, { run, failure, repeatInMs }: EndedRun): Verification {
     const { verifying, host } = this.#context;
     if (failure === undefined && isAfterReturn(stored.before))
-      return { ...stored, before: stored.before && { ...stored.before, failure } };
-    if (failure === undefined) return stored.after?.failure === undefined ? stored : { ...stored, after: undefined };
-    const watched = repeatInMs === undefined ? verifying?.findWatched?.() : undefined;
+      return { ...stored, hasPassedByHand: true, before: stored.before && { ...stored.before, failure } };
+    if (failure === undefined)
+      return {
+        ...stored,
+        hasPassedByHand: true,
+        after: stored.after?.failure === undefined ? stored.after : undefined,
+      };
+    const asked = this.#request?.when === "after" ? this.#request : undefined;
+    const watched = repeatInMs === undefined ? (verifying?.findWatched?.() ?? asked) : undefined;
     const counts = watched?.names.includes(stored.name) && Date.parse(run.startTime ?? "") >= watched.sinceMs;
     // An earlier failure stands, because an edit since then must not clear the release.
     if (!watched || !counts || verificationResultFor({ ...watched, sinceMs: 0 }, stored)?.failure !== undefined)

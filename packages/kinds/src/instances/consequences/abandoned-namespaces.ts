@@ -12,7 +12,11 @@ import { consequenceVerdictOf, type JudgedConsequence } from "./verdicts.ts";
 
 type Children = Pick<Comparison, "before" | "after">;
 
-export async function findAbandonedNamespaces(children: Children, asker: ChangeAsker, context: PassContext): Promise<readonly JudgedConsequence[]> {
+export async function findAbandonedNamespaces(
+  children: Children,
+  asker: ChangeAsker,
+  context: PassContext,
+): Promise<readonly JudgedConsequence[]> {
   const reason = "NamespaceAbandoned";
   const found: JudgedConsequence[] = [];
   for (const namespace of children.before.filter((each) => isNamespace(refOf(each)) && isAbandoned(each, children))) {
@@ -20,7 +24,8 @@ export async function findAbandonedNamespaces(children: Children, asker: ChangeA
     const listed = await podAndClaimListerOf(context)(claimKind, ref.name).catch(ifForbidden(() => undefined));
     const claims = listed?.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
     if (claims?.length === 0) continue;
-    const mayLeave = (each: KubernetesObject): boolean => allowsUnmounting(refOf(each), [...children.after, each], context);
+    const mayLeave = (each: KubernetesObject): boolean =>
+      allowsUnmounting(refOf(each), [...children.after, each], context);
     const verdict = mayLeave(namespace) || claims?.every(mayLeave) ? "said" : consequenceVerdictOf(reason, asker);
     found.push({ reason, ref, claims: claims?.map(refOf) ?? [], verdict });
   }

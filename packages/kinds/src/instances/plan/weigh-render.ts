@@ -14,13 +14,13 @@ import { restoredRecordOf } from "../../record/instance-record.ts";
 import { keyOfSecretEntry } from "../../render/secret-keys.ts";
 import { causeOfChild } from "../cause/child-cause.ts";
 import { type ChangeAsker, changeAskerOf, isByRevision } from "../cause/pass-cause.ts";
+import { findAbandonedNamespaces } from "../consequences/abandoned-namespaces.ts";
 import {
   childrenBefore,
   isFromBackup,
   mayBeAddedByOthers,
   withChildrenAfter,
 } from "../consequences/before-and-after.ts";
-import { findAbandonedNamespaces } from "../consequences/abandoned-namespaces.ts";
 import { allowsDataPath, allowsUnmounting, podAndClaimListerOf } from "../consequences/claims.ts";
 import { findAnyData, findLostData } from "../consequences/find-data.ts";
 import { type ConsequenceVerdict, consequenceVerdictOf, type JudgedConsequence } from "../consequences/verdicts.ts";
@@ -29,8 +29,8 @@ import { isProvisionalRender } from "../render/extent.ts";
 import { findSecretUse } from "../render/render-instance.ts";
 import type { PreparedPass } from "../targets.ts";
 import { type DroppedChild, droppedChildFactsOf, examineDroppedChild } from "./find-dropped.ts";
-import { decideDroppedChild } from "./prune-rules.ts";
 import { areReplicasAlreadyKept } from "./keep-replicas.ts";
+import { decideDroppedChild } from "./prune-rules.ts";
 
 export interface RenderConsequences {
   /** The consequences with their verdicts. Outside a preview, it has only those that a pass has to act on. */

@@ -1,6 +1,7 @@
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import { maxNamedInstances } from "../../controller/definitions/instance-problems.ts";
 import type { KindStatistics } from "../../controller/definitions/kind-runners.ts";
+import { parseInstanceKey } from "../../definition/names.ts";
 import { kindPhases } from "../../release/stored/report.ts";
 
 /** The Prometheus metrics of `slipway controller`. */
@@ -63,6 +64,29 @@ export class ControllerMetrics {
       collect() {
         this.reset();
         for (const { definition, problems } of statistics() ?? []) this.set({ definition }, problems?.omitted ?? 0);
+      },
+    });
+    new Gauge({
+      name: "slipway_kinds_instance_harmed",
+      help: "1 for an instance that a release has broken, until it works again.",
+      labelNames: ["definition", "namespace", "name"],
+      registers,
+      collect() {
+        this.reset();
+        for (const { definition, harmed = [] } of statistics() ?? []) {
+          for (const key of harmed) this.set({ definition, ...parseInstanceKey(key) }, 1);
+        }
+      },
+    });
+    new Gauge({
+      name: "slipway_kinds_approval_waiting",
+      help: "1 while the release of a definition waits for an approval.",
+      labelNames: ["definition"],
+      registers,
+      collect() {
+        this.reset();
+        for (const { definition, awaitsApproval } of statistics() ?? [])
+          this.set({ definition }, awaitsApproval ? 1 : 0);
       },
     });
     new Gauge({

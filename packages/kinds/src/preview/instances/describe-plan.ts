@@ -76,7 +76,11 @@ export function describeJudgedConsequences(
   secrets: SecretValues,
 ): readonly PlannedConsequence[] {
   const isSaid = (ref: ObjectRef): boolean =>
-    costs.some((each) => ["ClaimUnmounted", "NamespaceAbandoned"].includes(each.reason) && formatObjectKey(each.ref) === formatObjectKey(ref));
+    costs.some(
+      (each) =>
+        ["ClaimUnmounted", "NamespaceAbandoned"].includes(each.reason) &&
+        formatObjectKey(each.ref) === formatObjectKey(ref),
+    );
   const others = changes.flatMap(({ action, ref, differences }): PlannedConsequence[] => {
     if (action === "keep" && !isSaid(ref))
       return [{ topic: "Data", reason: "LeftBehind", text: `${shortName(ref)} is left behind` }];

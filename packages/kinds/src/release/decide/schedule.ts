@@ -6,6 +6,7 @@ import type { FindNamespace } from "../stored/calendar.ts";
 import { isKindStopped, type Kind, type KindFacts, kindsOf } from "../stored/kind.ts";
 import { nameOfDefinition } from "../stored/links.ts";
 import { groupIntoReleases } from "./grouping.ts";
+import { recoveryRequestsOf } from "./harm.ts";
 import { type LeaderKnowledge, type Release, releasesOf } from "./release.ts";
 import type { ReturnDecision } from "./return-on-failure.ts";
 import { decideReturns } from "./return-on-failure.ts";
@@ -76,7 +77,15 @@ export function verificationRequestsFor(
 ): ReadonlyMap<string, VerificationRequest> {
   const isWaiting = ({ step }: ScheduledRelease): number => Number(step.do === "wait" && step.for === "verification");
   const asked = all.toSorted((a, b) => isWaiting(a) - isWaiting(b)).flatMap(({ requests }) => [...requests]);
-  return new Map(asked.flatMap(([member, request]) => (member.kind === kind ? [[member.instance.key, request]] : [])));
+  // A release judges the recovery of the trees that it has sent back.
+  const recovering = (all[0] === undefined ? [] : recoveryRequestsOf(all[0].release.snapshot)).filter(
+    ([{ tree }]) => !all.some(({ release }) => release.returns.has(tree)),
+  );
+  return new Map(
+    [...recovering, ...asked].flatMap(([member, request]) =>
+      member.kind === kind ? [[member.instance.key, request]] : [],
+    ),
+  );
 }
 
 /** The verifications of an instance whose failure by hand counts against a release that is under way. */

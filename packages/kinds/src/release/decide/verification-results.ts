@@ -67,3 +67,9 @@ export function regressionsOf(tree: Tree): readonly MemberVerification[] {
 export function ranBeforeMove({ before }: MemberVerification, { instance }: Member): boolean {
   return before?.target?.includes(instance.revision) === true;
 }
+
+/** Whether the last result of a verification is a failure, whichever revisions it is about. */
+export function hasFailedLastRun({ before, after, hasPassedByHand }: Verification): boolean {
+  const last = (before?.endMs ?? 0) > (after?.endMs ?? 0) ? before : after;
+  return last?.failure !== undefined && !hasPassedByHand;
+}

@@ -49,6 +49,7 @@ export function statusOfNewRevision(
       beside: release?.beside,
       returns: release?.returns,
       returning: release?.returning,
+      harmed: release?.harmed,
     },
   };
 }
