@@ -284,6 +284,7 @@ test.for<{ by: string; owned: JsonObject[]; asked?: boolean; state: string }>([
 ])("a Job that is suspended by $by is $state", ({ owned, asked, state }) => {
   const managedFields = owned.map((fields, at) => ({
     manager: `m${at}`,
+    apiVersion: "batch/v1",
     operation: "Apply",
     fieldsV1: { "f:spec": fields },
   }));
