@@ -28,7 +28,6 @@ const lookMs = { settling: 2_000, gate: 60_000 } as const;
 
 /** The statuses to write, in their order. A refused definition gets none. Any prefix of the result is safe for a new leader. */
 export function statusWritesOf(all: readonly ScheduledRelease[]): readonly KindStatusWrite[] {
-  const steps = all.map(({ step }) => step);
   const writes = all.flatMap((scheduled) =>
     scheduled.release.kinds
       .filter(({ refusal }) => refusal !== "other")
@@ -37,7 +36,7 @@ export function statusWritesOf(all: readonly ScheduledRelease[]): readonly KindS
         const state = nextReleaseState(kind, scheduled, (stop) => describeStop(stop, release));
         const { outcome, ...report } = releaseReportOf(kind, state, scheduled, all);
         const { gate } = report;
-        const harmed = unlessEmpty(harmedTreesOf(kind, release.snapshot, steps));
+        const harmed = unlessEmpty(harmedTreesOf(kind, release.snapshot, all));
         const untilMs = (step.do === "wait" && step.untilMs) || Date.parse(gate?.until ?? "") || Infinity;
         const mostMs = gate === undefined ? Infinity : gate.reason === "Settling" ? lookMs.settling : lookMs.gate;
         const delayMs = Math.min(untilMs - release.snapshot.nowMs, mostMs, delayForReturns(scheduled));

@@ -44,6 +44,13 @@ describe.for(["crashes", "errs"] as const)("a tenant whose Store %s", (flaw) => 
     expect(named).toContain("bank/a");
   });
 
+  test("stays named if its verification fails after the return", async () => {
+    await using platform = await start(["bank/a"], { returnOnFailure: true });
+    platform.listeners.push((move) => move && platform.erring.add(move.tree));
+    expect(await after(platform, platform.publish({ Store: { release: 1, flaw } }))).toEqual([first]);
+    expect(platform.releases("bank/a")).toBe("000");
+  });
+
   test("stays named after a resume, by a new leader and through another release, until a fix", async () => {
     await using platform = await start(["bank/a"]);
     await after(platform, platform.publish({ Store: { release: 1, flaw } }));

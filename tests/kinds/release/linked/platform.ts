@@ -93,7 +93,7 @@ export class Platform implements AsyncDisposable {
     const { kind, status, spec, metadata } = after;
     if (kind === "Deployment" && status?.observedGeneration !== metadata.generation)
       setTimeout(() => this.#report(after), startMs);
-    if (kind === "Job" && before === undefined && metadata.name?.endsWith("-verify")) {
+    if (kind === "Job" && before === undefined && metadata.name?.includes("-verify")) {
       this.verified.push(`${treeOf(after)} ${this.releases(treeOf(after))}`);
       this.log(`VERIFY ${this.verified.at(-1)}`);
       const isRefused = this.refuses(treeOf(after)) || spec.template.spec.containers[0].image === refusedImage;

@@ -5,8 +5,9 @@ import type { VerificationRequest } from "../../record/verifications.ts";
 import type { Kind } from "../stored/kind.ts";
 import { isKindStopped } from "../stored/kind.ts";
 import { isUnproven } from "../stored/revisions.ts";
-import { findBlamedMember, isSettling } from "./blame.ts";
-import type { SchedulerSnapshot } from "./release.ts";
+import { findBlamedMember, isSettling, mustBeReadyAfter } from "./blame.ts";
+import { runsStable } from "./recovery.ts";
+import type { Release, SchedulerSnapshot } from "./release.ts";
 import type { Step } from "./step-types.ts";
 import { isDown, type Member, type Tree } from "./trees.ts";
 import {
@@ -22,17 +23,27 @@ const maxHarmed = 200;
 
 /**
  * The trees with a root of this kind that a release has broken, and that do not work again yet.
- * @param steps those of all releases of the linked kinds
+ * @param all the releases of the linked kinds
  */
-export function harmedTreesOf(kind: Kind, snapshot: SchedulerSnapshot, steps: readonly Step[]): readonly HarmedTree[] {
-  const known = knownHarmsOf(kind, snapshot);
-  const found = snapshot.forest.trees.filter((tree) => tree[0].kind === kind && isNewlyHarmed(tree, snapshot, steps));
+export function harmedTreesOf(
+  kind: Kind,
+  snapshot: SchedulerSnapshot,
+  all: readonly { readonly release: Release; readonly step: Step }[],
+): readonly HarmedTree[] {
+  const [known, steps] = [knownHarmsOf(kind, snapshot), all.map(({ step }) => step)];
+  const unrecovered = new Map(
+    all.flatMap(({ release }) =>
+      [...release.returns].filter(([tree, { state }]) => state === "unrecovered" && tree.every(runsStable)),
+    ),
+  );
+  const found = snapshot.forest.trees.filter(
+    (tree) => tree[0].kind === kind && (unrecovered.has(tree) || isNewlyHarmed(tree, snapshot, steps)),
+  );
   return [...new Set([...known.keys(), ...found])]
     .flatMap((tree): HarmedTree[] => {
       const [{ instance, leftOut }] = tree;
-      const verifications = [
-        ...new Set([...stillFailing(tree, known.get(tree)), ...regressionsOf(tree)].map(({ id }) => id)),
-      ];
+      const failing = [known.get(tree), unrecovered.get(tree)].flatMap((each) => stillFailing(tree, each));
+      const verifications = [...new Set([...failing, ...regressionsOf(tree)].map(({ id }) => id))];
       const works =
         verifications.length === 0 && tree.every((each) => each.instance.isReady || each.instance.isDeleted);
       return works || leftOut === "deleted" ? [] : [{ key: instance.key, uid: uidOf(tree), verifications }];
@@ -44,12 +55,18 @@ export function harmedTreesOf(kind: Kind, snapshot: SchedulerSnapshot, steps: re
 function isNewlyHarmed(tree: Tree, { taken, nowMs }: SchedulerSnapshot, steps: readonly Step[]): boolean {
   const blamed = findBlamedMember(tree);
   if (blamed === undefined) return false;
-  if (regressionsOf(tree).length > 0 || tree.some(({ instance }) => instance.stall !== undefined)) return true;
+  // A member that was stalled before the move says nothing about the release.
+  const isStalled = mustBeReadyAfter(blamed).some(({ instance }) => instance.stall !== undefined);
+  if (isStalled || regressionsOf(tree).length > 0) return true;
   const hasStopped = ({ kind, instance }: Member): boolean =>
     isKindStopped(kind) && kind.state.down?.includes(instance.key) === true;
   const stopsNow = (step: Step): boolean =>
     step.do === "stop" && "trees" in step && step.trees.some((each) => each.tree === tree);
-  return tree.some(hasStopped) || steps.some(stopsNow) || (!taken.has(blamed.tree) && !isSettling(tree, nowMs));
+  return (
+    tree.some(hasStopped) ||
+    steps.some(stopsNow) ||
+    (!taken.has(blamed.tree) && !isSettling([blamed, ...mustBeReadyAfter(blamed)], nowMs))
+  );
 }
 
 /**
@@ -82,7 +99,7 @@ function knownHarmsOf(kind: Kind, { forest }: SchedulerSnapshot): ReadonlyMap<Tr
   );
 }
 
-function stillFailing(tree: Tree, harm: HarmedTree | undefined): readonly MemberVerification[] {
+function stillFailing(tree: Tree, harm: Pick<HarmedTree, "verifications"> | undefined): readonly MemberVerification[] {
   // Those of a paused member count too, because a pause mends nothing.
   return tree
     .flatMap((member) => member.instance.verifications?.map(({ name }) => verificationNamed(member, name)) ?? [])
