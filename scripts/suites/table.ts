@@ -128,6 +128,7 @@ const ci: readonly Row[] = [
   })),
   { name: "acceptance", minutes: 3, files: embeddedAcceptance, waits: true },
   { name: "charts", minutes: 3.5, files: charts, ...built },
+  { name: "gallery", minutes: 1, files: ["tests/gallery/*.slow.ts"], needs: ["clients"] },
   { name: "remedies", minutes: 1.5, files: ["tests/cli/remedies.slow.ts"], needs: ["clients"] },
   {
     name: "clusters-sample",

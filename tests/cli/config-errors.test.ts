@@ -28,3 +28,14 @@ test.for([
   expect(await main(["check", "thing.ts", "--config", "staging.yaml"], host)).toBe(1);
   expect(stderr()).toMatch(message);
 });
+
+test.for([
+  ["domian", "staging.yaml:1:1: config.domian: unknown field. Did you mean domain?"],
+  ["hostname", "does not declare: hostname"],
+] as const)("%s in place of a required key is named", async ([key, message]) => {
+  folder.kind("strict/thing.ts", `config: ${JSON.stringify({ type: "object", required: ["domain"], properties })},`);
+  folder.write("staging.yaml", `${key}: a\n`);
+  const { host, stderr } = streams(folder.path);
+  expect(await main(["check", "strict/thing.ts", "--config", "staging.yaml"], host)).toBe(1);
+  expect(stderr()).toContain(message);
+});

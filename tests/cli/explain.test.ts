@@ -83,7 +83,7 @@ test("shows the release, its children and the root causes as one tree", async ()
     └─ HelmRelease/redis-db   ready
        ├─ ConfigMap/settings  missing  not found in the cluster
        ├─ ReplicaSet/db       waiting  Available: 0/1
-       │  └─ Pod/db-0         waiting  Pod is in the Pending phase; ErrImagePull: no such image
+       │  └─ Pod/db-0         waiting  Pod is in the Pending phase; ErrImagePull: no such image. …
        └─ Secret/login        ready
 
     Derived names:
@@ -91,7 +91,7 @@ test("shows the release, its children and the root causes as one tree", async ()
 
     Not ready because:
       ConfigMap/settings: not found in the cluster
-      Pod/db-0: Pod is in the Pending phase; ErrImagePull: no such image
+      Pod/db-0: Pod is in the Pending phase; ErrImagePull: no such image. Check the image's name and tag, and the pull secret
     "
   `);
 });

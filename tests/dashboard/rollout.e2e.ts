@@ -63,7 +63,7 @@ test("a rollout is shown by stage, and those who have the right approve, pause, 
   await publish("3");
   await expect.poll(() => textIn("internal"), patience).toBe("3");
   await approver.button("Approve rollout").click();
-  await approver.see("The rollout has changed meanwhile");
+  await approver.see("The release has changed meanwhile");
   await approver.look("approval");
   expect(await textIn("paying")).toBe("1");
   await approver.page.reload();

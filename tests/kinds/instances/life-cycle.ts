@@ -1,6 +1,7 @@
 import { connect } from "@slipway/deploy/node";
 import { conditionOf, type GroupVersionKind, type ObjectRef } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { storedFindingsOf } from "@slipway/objects/facts";
 import { describe, expect, test } from "vitest";
 import { startFaultyProxy } from "../../support/faulty-proxy.ts";
 import { kinds, type Live, messageOf, type Platform, type PublishedKind, patience } from "../support/platform.ts";
@@ -205,9 +206,9 @@ export function instanceCases(open: () => Platform): void {
     });
 
     test.for([
-      ["throw", "RenderFailed", /app\.ts:\d+.*cannot render \*\*\*/],
-      ["escape", "NotAllowed", /app\.ts:\d+.*only in its own namespace/],
-      ["peek", "NotAllowed", /app\.ts:\d+.*only its own namespace/],
+      ["throw", "RenderFailed", /cannot render \*\*\*.*app\.ts:\d+/],
+      ["escape", "NotAllowed", /only in its own namespace.*app\.ts:\d+/],
+      ["peek", "NotAllowed", /only its own namespace.*app\.ts:\d+/],
       ["undeclared", "NotAllowed", /Add "serviceaccounts" to creates/],
       ["leak", "RenderFailed", /a secret value in the status/],
     ] as const)("whose render does what it must not (%s) keeps its children", async ([misbehaves, reason, message]) => {
@@ -309,7 +310,7 @@ export function instanceCases(open: () => Platform): void {
     test("says that a child's name has a slash, and holds up no revision", async () => {
       const app = await open().publish();
       const stalled = "False ApplyFailed, stalled";
-      await app.reach(await app.order({ ...noPods, settingsName: "a/b" }, "slash"), stalled, /app\.ts:\d+.*a\/b/);
+      await app.reach(await app.order({ ...noPods, settingsName: "a/b" }, "slash"), stalled, /a\/b.*app\.ts:\d+/);
       await app.ready(noPods);
       await app.reach(await app.republish({ config: { release: "2" } }), "True Ready");
       expect((await app.child(configMap))?.data.release).toBe("2");
@@ -342,7 +343,9 @@ export function instanceCases(open: () => Platform): void {
       const first = await uid();
       const quota = await forbid(app, "pods");
       await admin.delete(refOf((await app.list(kinds.pod))[0] as Live));
-      await app.reach(shop, "False Waiting", /No longer wanted: ConfigMap\/.*shop-announcement/);
+      await expect
+        .poll(async () => storedFindingsOf(await app.reach(shop, "False Waiting")).map(({ message }) => message))
+        .toContainEqual(expect.stringMatching(/No longer wanted: ConfigMap\/.*shop-announcement/));
       await admin.delete(quota);
       await app.reach(shop, "True Ready", /ready$/);
       expect(await uid()).toBe(first);
@@ -356,7 +359,9 @@ export function instanceCases(open: () => Platform): void {
       await app.reach(shop, "False Waiting", "ImagePullBackOff");
       await app.order({});
       await app.gone(app.at(service, "shop"));
-      await app.reach(shop, "False Waiting", /No longer wanted: ConfigMap\/.*shop-mounted$/);
+      await expect
+        .poll(async () => storedFindingsOf(await app.reach(shop, "False Waiting")).map(({ message }) => message))
+        .toContainEqual(expect.stringMatching(/No longer wanted: ConfigMap\/.*shop-mounted$/));
       open().clock.advance(600_000);
       await app.reach(shop, "False Waiting, stalled", "ImagePullBackOff");
       await app.reach(await app.republish({ config: { breaks: false } }), "True Ready");
@@ -516,7 +521,7 @@ export function instanceCases(open: () => Platform): void {
       const platform = open();
       const shops = await nest(platform);
       const broken = await shops.order({ fails: true }, "broken");
-      await shops.reach(broken, "False Waiting", /Stack\/.*Waiting.*Database\/.*StatefulSet\/.*ImagePullBackOff/);
+      await shops.reach(broken, "False Waiting", /^Database\/\S+ StatefulSet\/.*ImagePullBackOff/);
       expect(await shops.names(configMap)).toEqual([]);
 
       const shop = refOf(await shops.ready());

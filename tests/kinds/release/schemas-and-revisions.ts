@@ -7,6 +7,7 @@ import {
 } from "@slipway/kinds/controller";
 import { conditionOf, type JsonObject, type KubeClient, withValueAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import { storedFindingsOf } from "@slipway/objects/facts";
 import { describe, expect, test } from "vitest";
 import { backUp, restore } from "../../support/restore.ts";
 import { kinds, type Live, messageOf, type Platform, PublishedKind, patience, stateOf } from "../support/platform.ts";
@@ -282,7 +283,10 @@ export function changeCases(open: () => Platform): void {
       const app = await open().publish();
       const shop = refOf(await app.ready({ public: true }));
       await app.republish({ config: { hasNoService: true, breaks: true } });
-      await app.reach(shop, "False Waiting", /ImagePullBackOff.*No longer wanted: Service/);
+      const failing = await app.reach(shop, "False Waiting", /^(?!.*No longer wanted).*ImagePullBackOff/);
+      expect(storedFindingsOf(failing)).toContainEqual(
+        expect.objectContaining({ message: expect.stringMatching(/^No longer wanted: Service/) }),
+      );
       expect(await app.child(service)).toBeDefined();
       await app.reach(await app.republish({ config: { breaks: false } }), "True Ready");
       await app.gone(app.at(service, "shop"));

@@ -113,7 +113,7 @@ function linesOf(
   ];
   const idle = fold((each) =>
     provesNothing(each) && each.of !== outcomes.at(-1)?.name
-      ? ["\nThe release changes no instance here, so this cluster proves nothing for those after it."]
+      ? ["\nThe release changes no instance here, so this cluster is no test for those after it."]
       : [],
   );
   const lines = [

@@ -2,6 +2,7 @@ import { explainObject, findTarget, parseTarget, spellingsOf } from "@slipway/ap
 import { connect } from "@slipway/deploy/node";
 import { readInput } from "@slipway/inputs";
 import {
+  conditionOf,
   formatReference,
   isJsonObject,
   type JsonValue,
@@ -14,7 +15,7 @@ import {
   SlipwayError,
   textAt,
 } from "@slipway/objects";
-import { actionRunsOf, offeredActionsOf } from "@slipway/objects/facts";
+import { actionRunsOf, isInstance, offeredActionsOf } from "@slipway/objects/facts";
 import type { CliCommand } from "../command.ts";
 import { addEnvOption } from "../environment/flags.ts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
@@ -77,10 +78,12 @@ async function inCluster(target: Reference, flags: ExplainFlags, host: CliHost):
   const explanation = await explainObject(object, client, host.interrupted, host.server.now());
   await warnIfUnattended(object, client, host);
   const { waitingForHooks: _, simulated: __, unconfirmed: ___, ...data } = explanation; // these only shape the text
+  const ready = conditionOf(object, "Ready");
+  const reason = isInstance(object) && ready?.status !== "True" ? textAt(ready, "reason") : undefined;
   const actions = { offered: offeredActionsOf(object), runs: actionRunsOf(object) };
   return {
     data: { ...data, ...(actions.offered.length + actions.runs.length > 0 && { actions }) },
-    text: formatExplanation(explanation, describeActions(actions.offered, actions.runs)),
+    text: formatExplanation(explanation, describeActions(actions.offered, actions.runs), reason),
     names: rowsOf(data.tree).map(({ node }) => formatResourceName(node)),
   };
 }

@@ -18,7 +18,7 @@ export const kindsCommand: CliCommand = {
   register(program, host, run) {
     const kinds = program.command("kinds").description("Work with kinds written in TypeScript.");
     addClusterFlags(kinds.command("status"))
-      .description("List the kinds, or show the release of one: its trees, why it has stopped, and its history.")
+      .description("List the kinds, or show the release of one: its instances, why it has stopped, and its history.")
       .argument("[kind]", kindArgument)
       .option("--release", "with -o or several environments: cover all kinds that went out with this one")
       .option("-w, --watch", "print again whenever something changes, until Ctrl-C")
@@ -88,8 +88,8 @@ export const kindsCommand: CliCommand = {
         run(async () => (await import("../kinds/run-command.ts")).runAction(instance, action, flags, host)),
       );
     addRolloutFlags(kinds.command("approve"))
-      .description("Let a rollout enter the next stage that needs approval.")
-      .option("--revision <name>", "fail unless this is the revision that is rolling out")
+      .description("Let a release enter the next stage that needs approval.")
+      .option("--revision <name>", "fail unless this is the revision that is being released")
       .option("--now", "also skip this revision's waits and maintenance windows")
       .addHelpText("after", "\nExample:\n  slipway kinds approve WebApp --revision webapps-3f9c0a17be")
       .action((kind: string, flags: RolloutFlags) =>
@@ -122,7 +122,7 @@ export const kindsCommand: CliCommand = {
         ),
       );
     addRolloutFlags(kinds.command("resume"))
-      .description("Let a stopped, paused or withdrawn rollout go on.")
+      .description("Let a stopped, paused or withdrawn release go on.")
       .option("--skip <namespace/name>", "leave this instance on the code before; may be repeated", collect)
       .option("--dry-run", "show what it costs to take the skipped instances back, and change nothing")
       .addHelpText("after", "\nExample:\n  slipway kinds resume WebApp --skip shop/legacy")

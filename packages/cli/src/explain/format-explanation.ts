@@ -1,7 +1,9 @@
 import { formatDerivedName } from "@slipway/applications";
 import type { Explanation, ObjectTree } from "@slipway/applications/explain";
 import { formatObjectKey, formatReference, type ObjectRef } from "@slipway/objects";
-import { type ActionRun, hasEnded } from "@slipway/objects/facts";
+import { type ActionRun, formatFailure, groupBy, hasEnded, splitOrigin } from "@slipway/objects/facts";
+import { listFirst } from "@slipway/objects/internal";
+import { failureOfInstance } from "../output/instance-failure.ts";
 import { formatTerminations } from "../output/terminations.ts";
 
 interface Row {
@@ -19,7 +21,8 @@ export function rowsOf(node: ObjectTree, branch = "", indent = ""): Row[] {
   return [{ branch, node }, ...below];
 }
 
-export function formatExplanation(explanation: Explanation, actions: readonly string[] = []): string {
+/** @param reason that of the condition `Ready`, if the object is an instance of a kind. Its failure then comes first. */
+export function formatExplanation(explanation: Explanation, actions: readonly string[] = [], reason?: string): string {
   const { tree, causes, derivedNames, unlisted, waitingForHooks = [], simulated = [], unconfirmed = [] } = explanation;
   const qualified = [...simulated, ...unconfirmed];
   const title = (ref: ObjectRef): string =>
@@ -29,31 +32,62 @@ export function formatExplanation(explanation: Explanation, actions: readonly st
   // A hook is not in the tree, and holds up its release even while other children are not ready either.
   const hooks = rows.filter((row) => waitingForHooks.includes(formatObjectKey(row)));
   const reasons = [...hooks, ...causes].map((cause) => `${title(cause)}: ${oneLine(cause.message)}`);
+  const failure =
+    reason === undefined || tree.state === "ready"
+      ? undefined
+      : failureOfInstance(tree, reason, causesOfInstance(explanation, title));
+  const said = failure ? [oneLine(tree.message), ...failure.causes] : reasons;
+  const isSaid = (node: Omit<ObjectTree, "state" | "message">): boolean =>
+    failure !== undefined && [tree, ...causes].some((each) => formatObjectKey(each) === formatObjectKey(node));
   const moves = (explanation.newRevisions ?? []).map(({ instance, revision, movedAt }) =>
     oneLine(`${title(instance)} took the revision ${revision} at ${movedAt}`),
   );
   // The tree marks what is simulated, and new revisions have their own section.
   const notes = (explanation.findings ?? [])
     .filter(({ effect, reason }) => effect === "informs" && reason !== "Simulated" && reason !== "NewRevision")
-    .filter(({ message }) => !reasons.some((reason) => reason.includes(oneLine(message))))
+    .filter(({ message }) => !said.some((text) => text.includes(oneLine(message))))
+    .filter((each) => failure === undefined || each.reason !== "PodTrouble")
     .map(({ from, message }) => oneLine(from ? `${title(from)}: ${message}` : message));
   const sections = [
+    failure ? formatFailure(failure).split("\n") : [],
     rows.map(
       ({ label, state, message, ...ref }) =>
-        `${label.padEnd(width)}  ${state.padEnd(7)}  ${state === "ready" && !qualified.includes(formatObjectKey(ref)) ? "" : brief(message)}`,
+        `${label.padEnd(width)}  ${state.padEnd(7)}  ${isSaid(ref) || (state === "ready" && !qualified.includes(formatObjectKey(ref))) ? "" : brief(message)}`,
     ),
     section("Derived names:", derivedNames.map(formatDerivedName)),
-    section("Not ready because:", [...new Set(reasons)]),
+    section("Not ready because:", failure ? [] : [...new Set(reasons)]),
     section("New revisions:", moves),
     section("Notes:", notes),
     section("Actions:", actions.map(oneLine)),
     formatTerminations(explanation.terminations, ""),
-    unlisted.length === 0 ? [] : [`The tree may be incomplete: you cannot list ${summarize(unlisted)}.`],
+    unlisted.length === 0 ? [] : [`The list may be incomplete: you cannot list ${summarize(unlisted)}.`],
   ];
   return sections
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map((line) => `${line.trimEnd()}\n`).join(""))
     .join("\n");
+}
+
+/** The instance's own message, and then each cause that it has only counted or does not know of. */
+function causesOfInstance(
+  { tree, causes, findings = [] }: Explanation,
+  title: (ref: ObjectRef) => string,
+): readonly string[] {
+  const counted = findings.filter(({ reason }) => reason === "ApplyFailed" || reason === "PodTrouble");
+  const lines = [tree.message];
+  const isNamed = (ref: ObjectRef): boolean =>
+    lines.some((line) => line.split(/[:,;.]?(?: |$)/).includes(formatReference(ref)));
+  for (const { child, message } of counted) if (child !== undefined && !isNamed(child)) lines.push(message);
+  const wordsOf = (text: string): string => text.replace(/[,;]/g, "");
+  const isQuoted = (cause: Explanation["causes"][number]): boolean =>
+    lines.some((line) =>
+      wordsOf(line).includes(cause.kind === "Pod" ? `${cause.name}: ` : wordsOf(splitOrigin(cause.message).text)),
+    );
+  // Replicas fail in the same words, but for their names.
+  const further = [...groupBy(causes, ({ name, message }) => message.replaceAll(name, "")).values()]
+    .filter((alike) => !alike.some(isQuoted))
+    .map((alike) => `${listFirst(alike.map(title), 3)}: ${alike[0].message}`);
+  return [...lines, ...further].map(oneLine);
 }
 
 /** For each action, its last result and its open runs. */

@@ -21,7 +21,7 @@ export function listSome(names: readonly string[], most: number = shown.instance
 
 /** What follows the instances in the plan of a revision. Each text is whole lines. */
 export function afterInstances(kind: string, preview: KindPreview, options: ListStyle): readonly string[] {
-  const back = `Instances that would fail run a revision whose rollout has not ended. To take them back first, run: ${remedy("Undo", kind)}`;
+  const back = `Instances that would fail run a revision whose release has not ended. To take them back first, run: ${remedy("Undo", kind)}`;
   return [
     ...preview.refusals.map((refusal) => `\n${kind} is refused: ${printable(refusal)}\n`),
     ...(preview.warnings ?? []).map((warning) => `\nWarning: ${printable(`${kind}: ${warning}`)}\n`),

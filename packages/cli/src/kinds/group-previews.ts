@@ -1,7 +1,7 @@
 /** Groups the instances to which a revision or an edit does the same. */
 import type { ChildChange, InstancePreview } from "@slipway/kinds/controller";
 import { type Difference, formatJson, type JsonValue, parseJson } from "@slipway/objects";
-import { foldTexts, splitRemedies } from "@slipway/objects/facts";
+import { foldTexts, splitOrigin, splitRemedies, withOrigin } from "@slipway/objects/facts";
 
 interface Effect extends Pick<InstancePreview, "waits" | "warnings" | "changes" | "hooks"> {
   /** Its message is in pieces, each of which leads up to a remedy. */
@@ -26,7 +26,7 @@ export function groupAlike<Preview extends InstancePreview & { readonly of?: str
     const [, namespace] = instance.split("/").reverse();
     const localize = <Part extends Pick<ChildChange, "ref">>(part: Part): Part =>
       part.ref.namespace === namespace ? { ...part, ref: { ...part.ref, namespace: "" } } : part;
-    const { texts, remedies } = splitRemedies(failure?.message ?? "");
+    const { texts, remedies } = splitRemedies(withOrigin(splitOrigin(failure?.message ?? "")));
     const effect: Effect = {
       failure: failure && { reason: failure.reason, isNew: failure.isNew, texts },
       ...{ waits, warnings, changes: changes.map(localize), hooks: hooks?.map(localize) },

@@ -23,6 +23,7 @@ import {
   textAt,
 } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
+import type { Failure } from "@slipway/objects/facts";
 import type { CliHost } from "../host.ts";
 import { formatIgnoredValues } from "./format-ignored-values.ts";
 import { formatMissingPodRight } from "./format-pod-right.ts";
@@ -33,6 +34,7 @@ import { readGains } from "./format-summary.ts";
 import { hideCode } from "./hide-code.ts";
 import { noteKindGroups } from "./kind-groups.ts";
 import { printingCounts, printingProgress } from "./progress.ts";
+import { findRefusal } from "./refused-kinds.ts";
 import { openRenderer } from "./renderer.ts";
 import { reportingStops } from "./report-stop.ts";
 import { type KindSection, type Subject, sectionOf } from "./subjects.ts";
@@ -51,6 +53,8 @@ interface Previewed {
 export interface KindChanges {
   /** Whether a definition is refused, or fails for an instance that works today. */
   readonly isBlocked: boolean;
+  /** Why the input is blocked, if it is. */
+  readonly refusal: Failure | undefined;
   /** Whether the input has only definitions and their rights, so that {@link follow} does all the waiting. */
   readonly areAlone: boolean;
   /** Whether a set is the one that a kind of the input gets when it is published alone. Its objects may join this set. */
@@ -144,10 +148,10 @@ export async function previewKinds(
     ...(withoutWaves.length > 0 && { withoutWaves }),
     moving: preview.moving.map(({ effects: _, ...shown }) => shown),
   }));
+  const refusal = findRefusal(kinds);
   return {
-    isBlocked: kinds.some(
-      ({ preview }) => preview.refusals.length > 0 || preview.moving.some(({ failure }) => failure?.isNew),
-    ),
+    isBlocked: refusal !== undefined,
+    refusal,
     pending,
     areAlone: hasOnlyKinds(compiled),
     adoptsFrom: ({ name }) => released.some(({ metadata }) => setNameOf(metadata.name ?? "") === name),
@@ -206,7 +210,7 @@ export async function previewKinds(
           continue;
         }
         await noteKindGroups([name], client, host);
-        using _ = watchTerminations(name, client, host);
+        using watching = watchTerminations(name, client, host);
         const message = await followRollout(
           definition,
           {
@@ -226,6 +230,7 @@ export async function previewKinds(
           if (pending.at(-1)?.definition !== name) completed.push(name);
           continue;
         }
+        watching[Symbol.dispose](); // the report has the containers' output, which must not come twice
         await reportStop({ name, kind, revision: preview.revision }, message);
         failures.push({ object: { ...refOf(definition) }, message });
       }

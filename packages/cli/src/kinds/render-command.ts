@@ -4,7 +4,16 @@ import { renderInstance } from "@slipway/inputs/render-kind";
 import type { BuiltKind } from "@slipway/kinds/build";
 import { printable } from "@slipway/kinds/operations";
 import { createRenderer } from "@slipway/kinds/sandbox";
-import { formatYamlStream, isJsonObject, type JsonObject, type JsonValue, SlipwayError } from "@slipway/objects";
+import {
+  formatReference,
+  formatYamlStream,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  referenceOf,
+  SlipwayError,
+} from "@slipway/objects";
+import { causesAndSteps, FailureError, splitOrigin } from "@slipway/objects/facts";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { ConnectionFlags } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
@@ -52,7 +61,11 @@ export async function printRendered(
       status,
       warnings,
       waiting = [],
-    } = await renderInstance(kind, instance, { ...rendering, renderer });
+    } = await renderInstance(kind, instance, { ...rendering, renderer }).catch((error: unknown) => {
+      if (!SlipwayError.isSlipwayError(error) || error.code !== "RENDER_FAILED") throw error;
+      const title = formatReference({ ...referenceOf(instance), kind: kind.definition.spec.kind });
+      throw renderFailure(title, mask(error.message));
+    });
     items.push(...children.map(mask));
     for (const warning of warnings) say(`warning: ${warning}`);
     for (const text of waiting) say(`not ready: ${printable(text)}`);
@@ -62,6 +75,17 @@ export async function printRendered(
     flags.output === "json" ? formatData({ apiVersion: "v1", kind: "List", items }, "json") : formatYamlStream(items),
   );
   return exitCodes.success;
+}
+
+/** Each of several problems keeps its own line of code, so that the author can tell which belongs to which. */
+function renderFailure(instance: string, message: string): FailureError {
+  const problems = message.split(/\n(?=\S)/);
+  const withOwnLines = problems.map(splitOrigin).map(({ text, origin }) => (origin ? `${text} (${origin})` : text));
+  const parts = problems.length === 1 ? causesAndSteps(problems) : { causes: withOwnLines };
+  return new FailureError(
+    { what: `${instance} cannot be rendered`, reason: "RenderFailed", ...parts },
+    { code: "RENDER_FAILED", message },
+  );
 }
 
 export async function readObjects(

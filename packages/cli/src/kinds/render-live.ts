@@ -4,7 +4,8 @@ import { loadKind, mayNameKind } from "@slipway/inputs";
 import { buildKind } from "@slipway/kinds/build";
 import { readLiveInstance } from "@slipway/kinds/controller";
 import { buildModule } from "@slipway/kinds/publish";
-import { conditionOf, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
+import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
+import { FailureError } from "@slipway/objects/facts";
 import { listFirst } from "@slipway/objects/internal";
 import type { ExitCode } from "../exit-codes.ts";
 import { connectOptions, contextNamespace } from "../flags/set-flags.ts";
@@ -32,18 +33,21 @@ export async function renderLive(path: string, key: string, flags: RenderFlags, 
   const kind = { files, definition: { ...definition, spec: { ...definition.spec, capabilities: live.capabilities } } };
   return await printRendered(kind, [instance], { module, observed, read, inVersion }, flags, host, mask).catch(
     (error: unknown) => {
-      throw SlipwayError.isSlipwayError(error) && error.code === "RENDER_FAILED"
-        ? new SlipwayError(mask(error.message) + notePlaceholders(live.replacedSecrets, instance), { code: error.code })
-        : error;
+      if (!FailureError.isFailureError(error)) throw error;
+      const affected = notePlaceholders(live.replacedSecrets, instance);
+      throw new FailureError(
+        { ...error.failure, affected },
+        { code: error.code, message: [error.message, ...affected].join("\n") },
+      );
     },
   );
 }
 
 /** Says that a replay has seen other values than the controller, because its failure may be due to them. */
-function notePlaceholders(secrets: ReadonlySet<string> | undefined, instance: KubernetesObject): string {
+function notePlaceholders(secrets: ReadonlySet<string> | undefined, instance: KubernetesObject): readonly string[] {
   const names = [...(secrets ?? [])].map((name) => `Secret/${name}`);
-  if (names.length === 0) return "";
+  if (names.length === 0) return [];
   const reason = textAt(conditionOf(instance, "Ready"), "reason");
   const fact = `This replay has placeholders for the values of ${listFirst(names, 3)}, which may be why it fails.`;
-  return `\n${fact}${reason && ` In the cluster, the instance says ${reason}.`}`;
+  return [`${fact}${reason && ` In the cluster, the instance says ${reason}.`}`];
 }

@@ -10,6 +10,8 @@ import { pause, refOf } from "@slipway/objects/cluster";
 import {
   actionOperations,
   actionRunsOf,
+  causesAndSteps,
+  formatFailure,
   hasEnded,
   hasStatusCode,
   isInstance,
@@ -19,6 +21,7 @@ import {
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { type ConnectionFlags, connectOptions, contextNamespace } from "../flags/set-flags.ts";
 import type { CliHost } from "../host.ts";
+import { instanceArguments } from "../output/instance-failure.ts";
 import { formatTerminations } from "../output/terminations.ts";
 import { terminationsOfAction } from "./terminations.ts";
 
@@ -129,11 +132,18 @@ async function runOne(
     const run = actionRunsOf(live).find(({ request }) => request === id);
     if (run === undefined) return fail(`somebody has removed the request for ${action}, so its result is unknown`);
     if (run.state === "Succeeded") return succeed(`${action} succeeded`);
-    const fact = `${action} ${hasEnded(run) ? "" : "is "}${run.state.toLowerCase()}: ${run.message}`;
+    const fact = `${action} is ${run.state.toLowerCase()}: ${run.message}`;
     if (hasEnded(run)) {
-      const lines = formatTerminations(await terminationsOfAction(live, action, client, signal));
-      fail(fact);
-      for (const each of lines) host.stderr.write(`${each}\n`);
+      const output = formatTerminations(await terminationsOfAction(live, action, client, signal), "");
+      const again = { label: "To run it again", text: `slipway kinds run ${instanceArguments(ref, action)}` };
+      const { causes, steps } = causesAndSteps([printable(run.message)], [again]);
+      const what = printable(`${formatReference(ref)}: ${action} ${run.state.toLowerCase()}`);
+      const failure = {
+        what,
+        causes: [...causes, output.map((each) => each.trimStart()).join("\n")].filter(Boolean),
+        steps,
+      };
+      host.stderr.write(`error: ${formatFailure(failure)}\n`);
       return exitCodes.failure;
     }
     if (isLate()) return fail(`timed out. ${stands} At present, ${fact}`);

@@ -1,6 +1,7 @@
 import { changesOf, isBlockedPlan, isEmptyPlan, type Plan, type PlanOptions } from "@slipway/deploy";
 import { deployAfter, type Recorder, type RunOrigin } from "@slipway/deploy/internal";
 import type { Compiled, JsonObject } from "@slipway/objects";
+import { formatFailure } from "@slipway/objects/facts";
 import type { Command } from "commander";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import { readReadinessRules } from "../flags/readiness-rules.ts";
@@ -35,7 +36,7 @@ export function addRunFlags(command: Command): Command {
     .option("--no-wait", "do not wait until the objects are ready")
     .option(
       "--timeout <duration>",
-      "time limit for the whole run, in seconds or such as 1m30s; the default does not limit a kind's rollout",
+      "time limit for the whole run, in seconds or such as 1m30s; the default does not limit a kind's release",
       parseSeconds,
       600,
     )
@@ -123,8 +124,8 @@ export async function launch(
       else planned = planToJson(plan, cluster.destination, style.section);
       progress = new Progress(host, changesOf(plan).filter(({ action }) => action !== "unchanged").length);
       const printedWarnings = options.isRollback ? undefined : host.printedWarnings?.slice(earlierWarnings);
-      const refusal = kinds?.isBlocked
-        ? "error: nothing was changed because the kind is refused, or would fail for some instances\n"
+      const refusal = kinds?.refusal
+        ? `error: ${formatFailure(kinds.refusal)}\n`
         : strictError([{ plan, section: style.section }], { ...host, printedWarnings });
       if (isBlockedPlan(plan)) host.stderr.write("error: nothing was changed because some objects are blocked\n");
       else if (refusal !== "") {

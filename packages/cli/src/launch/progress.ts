@@ -1,7 +1,9 @@
 import type { DeployEvent, Summary } from "@slipway/deploy";
 import { formatReference } from "@slipway/objects";
+import { formatFailure, splitRemedies } from "@slipway/objects/facts";
 import type { CliHost } from "../host.ts";
 import { clearLine } from "../output/inert.ts";
+import { failureOfInstance, instanceArguments } from "../output/instance-failure.ts";
 import { formatTerminations, oncePerCause } from "../output/terminations.ts";
 
 /** Shows a run's progress: a live counter in a terminal, or one line per significant event elsewhere. */
@@ -9,6 +11,8 @@ export class Progress {
   readonly #host: CliHost;
   readonly #waiting = new Set<string>();
   readonly #isNewCause = oncePerCause();
+  /** For each cause, the first instance that has failed with it. */
+  readonly #firstFailed = new Map<string, string>();
   #applied = 0;
   #total = 0;
   #hasStatus = false;
@@ -34,8 +38,7 @@ export class Progress {
         for (const line of formatTerminations(event.terminations?.filter(this.#isNewCause))) this.#line(line);
         break;
       case "failed":
-        this.#line(`error: ${formatReference(event.ref)}: ${event.message}`);
-        if (event.origin !== undefined) this.#line(`  at ${event.origin}`);
+        this.#line(`error: ${this.#describeFailure(event)}`);
         for (const line of formatTerminations(event.terminations)) this.#line(line);
         break;
       case "warning":
@@ -52,6 +55,22 @@ export class Progress {
         this.#clear();
         break;
     }
+  }
+
+  #describeFailure({ ref, reason, message, origin }: Extract<DeployEvent, { type: "failed" }>): string {
+    const title = formatReference(ref);
+    if (reason === undefined) return `${title}: ${message}${origin === undefined ? "" : `\n  at ${origin}`}`;
+    // A command is for one instance, so a message that offers one is never the same as another's.
+    const isGeneral = splitRemedies(message).remedies.length === 0;
+    const cause = reason + (isGeneral ? message.replaceAll(`/${ref.namespace}/${ref.name}`, "/") : message);
+    const first = this.#firstFailed.get(cause);
+    if (first !== undefined) return `${title} has the same fault as ${first} (${reason})`;
+    this.#firstFailed.set(cause, title);
+    const steps = [
+      { label: "To see more", text: `slipway explain ${instanceArguments(ref)}` },
+      ...(origin === undefined ? [] : [{ label: "The instance", text: origin }]),
+    ];
+    return `${formatFailure(failureOfInstance(ref, reason, [message], steps))}\n`;
   }
 
   #line(text: string): void {

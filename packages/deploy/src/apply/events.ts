@@ -27,6 +27,8 @@ export type DeployEvent =
       readonly type: "failed";
       readonly ref: ObjectRef;
       readonly message: string;
+      /** The reason of its condition `Ready`, if the object is an instance of a kind. */
+      readonly reason?: string | undefined;
       /** The file, line and construct that the object came from. */
       readonly origin?: string | undefined;
       /** Why its containers have ended. @default none has */

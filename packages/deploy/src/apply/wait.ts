@@ -1,13 +1,15 @@
 import {
   builtInScope,
+  conditionOf,
   formatGroupKind,
   type KubernetesObject,
   memberAt,
   type ObjectKey,
   type ObjectRef,
+  textAt,
 } from "@slipway/objects";
 import { abortScope } from "@slipway/objects/cluster";
-import { groupBy, isCompleteJob, isHook, isJob, remedy } from "@slipway/objects/facts";
+import { groupBy, isCompleteJob, isHook, isInstance, isJob, remedy } from "@slipway/objects/facts";
 import { definedVersions, findVersion, readDefinition } from "../live/definitions.ts";
 import { mapBounded } from "../live/timing.ts";
 import { formatOrigin, type Target } from "../model/target.ts";
@@ -260,6 +262,7 @@ class Wait {
         type: "failed",
         ref: target.ref,
         message: message + advice,
+        ...(latest && isInstance(latest) && { reason: textAt(conditionOf(latest, "Ready"), "reason") }),
         origin: formatOrigin(target),
         ...(await this.#readDetails(entry, reader)),
       });

@@ -28,14 +28,12 @@ export function secretsOf(pod: KubernetesObject): readonly ObjectRef[] {
     .map((name) => ({ group: "", version: "v1", kind: "Secret", namespace, name }));
 }
 
-/** The last lines of a text, without the values of `secrets` or anything that is named like a password. It masks before it cuts. */
+/** The last lines of a text, without these values or anything that is named like a password. It masks before it cuts. */
 export function maskedLines(
   text: string,
   pod: KubernetesObject,
-  secrets: readonly (KubernetesObject | undefined)[] = [],
+  values: SecretValues = new SecretValues(),
 ): readonly string[] {
-  const values = new SecretValues();
-  values.addObjects(secrets);
   for (const variable of containersOf(pod).flatMap((container) => objectsAt(container, "env"))) {
     if (isCredentialName(textAt(variable, "name"))) values.addGenerated({ value: textAt(variable, "value") });
   }

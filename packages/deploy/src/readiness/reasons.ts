@@ -77,7 +77,9 @@ export async function diagnose(
   const progress = readiness.message.replace(/\b(?:Available|Ready): (\d+)\/(\d+)$/, "$1 of $2 pods ready");
   // An event often repeats the message of the status, behind its reason.
   const isRepeated = progress !== "" && reason?.endsWith(progress) === true;
-  const message = [progress, isRepeated ? "" : reason].filter(Boolean).join(", ");
+  // The old pods of a Deployment stay because of the new one's trouble, so their termination is not what it waits for.
+  const lead = reason ? progress.replace(/\bPending termination: \d+$/, "a new pod is not ready") : progress;
+  const message = [lead, isRepeated ? "" : reason].filter(Boolean).join(", ");
   return { ...readiness, message: await withWayOut(message, object, client, { ...options, leaving }) };
 }
 
@@ -280,7 +282,9 @@ function containerTrouble(container: JsonObject, exit: ContainerExit | undefined
   const waiting = memberAt(container, "state", "waiting");
   if (isJsonObject(waiting) && waiting.reason !== "ContainerCreating" && waiting.reason !== "PodInitializing") {
     const why = exit === undefined ? "" : ` (${describeExit(exit)})`;
-    return { rank: waiting.reason === "CrashLoopBackOff" ? 1 : 0, text: reasonAndMessage(waiting) + why, exit };
+    // A kubelet repeats the pod's name, with its namespace and uid.
+    const text = reasonAndMessage(waiting).replace(/ pod=\S+\([\w-]+\)/, "") + why;
+    return { rank: waiting.reason === "CrashLoopBackOff" ? 1 : 0, text, exit };
   }
   return exit && { rank: 2, text: describeExit(exit), exit };
 }

@@ -13,7 +13,8 @@ import {
 import type { Termination } from "@slipway/objects/internal";
 import type { LogClient } from "../live/log-client.ts";
 import { type DeployHost, deployHost } from "../live/timing.ts";
-import { maskedLines, secretsOf } from "./container-output.ts";
+import { maskedLines } from "./container-output.ts";
+import { readSecretValues } from "./pod-secrets.ts";
 import { podsBelow } from "./pods-below.ts";
 import { findFailedProbe, podsOf, type Reader, readingOnce } from "./reasons.ts";
 
@@ -73,11 +74,9 @@ async function readTermination(
   const { pod, container, terminated } = exit;
   const { namespace, name } = refOf(pod);
   const facts = { namespace, pod: name, container, exit: describeExit(exit) };
-  const unlessForbidden = (error: unknown): undefined => {
-    if (!hasStatusCode(error, 403)) throw error;
-  };
+
   const [secrets, probe = "", { text = "", note = "" }] = await Promise.all([
-    Promise.all(secretsOf(pod).map((ref) => reader.get(ref, options).catch(unlessForbidden))).catch(() => undefined),
+    readSecretValues(pod, reader, options).catch(() => undefined),
     findFailedProbe(exit, reader, options),
     readLog(exit, client, options),
   ]);

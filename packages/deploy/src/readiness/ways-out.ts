@@ -41,6 +41,7 @@ const others: readonly (readonly [RegExp, string])[] = [
   [/exceeded quota: /, "Raise the quota, or delete claims that are no longer needed"],
   [/failed quota: .* must specify/, "Set these for each container, or give the namespace a LimitRange with defaults"],
   [/violates PodSecurity/, "Correct the pod, or the namespace's label pod-security.kubernetes.io/enforce"],
+  [/\b(?:ImagePullBackOff|ErrImagePull): /, "Check the image's name and tag, and the pull secret"],
   [/no storage class is set/, "Set the claim's storageClassName, or make a StorageClass the default"],
   [/didn't match Pod's node affinity\/selector/, "Label a node, or change the nodeSelector or the affinity"],
   [

@@ -37,7 +37,7 @@ import { findRenderGaps } from "./render/render-instance.ts";
 import { digestOfNonListInput } from "./render/unlisted-children.ts";
 import type { ActionReport } from "./status/action-status.ts";
 import { findFailingConditions } from "./status/failing-conditions.ts";
-import { findingOfRefusal } from "./status/refusals.ts";
+import { findingOfRefusal, findingsOfProblems } from "./status/refusals.ts";
 import { findingsOfNested } from "./status/store-findings.ts";
 import { settleUniqueValues } from "./unique/settle-values.ts";
 
@@ -105,13 +105,13 @@ export async function runPassSteps(context: PassContext): Promise<PassStepResult
 
 /** Finds the reason why children were refused. A quota counts a deleted child for a moment, so it needs to know what is pruned. */
 function findRefusal({ problems, plan, context }: JudgedChildren, children: ChildRecords): Findings {
-  const finding = findingOfRefusal({ problems }, context);
-  if (finding === undefined) return [];
+  if (problems.length === 0) return [];
+  const findings = findingsOfProblems(problems, context);
   const hasPruned = plan.dropped.some(({ live }) => !children.has(keyOf(live)));
-  const isSwap = finding.fault === "quota" && (hasPruned || (context.deleted ?? []).length > 0);
-  const child = (problems.find(({ is }) => is === "foreign") ?? problems[0])?.target.ref;
+  const isSwap = findings[0]?.fault === "quota" && (hasPruned || (context.deleted ?? []).length > 0);
+
   const isHandover = problems.every((each) => each.is === "value taken" && each.isHandover);
-  return [{ ...finding, child, fault: isSwap ? "swap" : isHandover ? "handover" : finding.fault }];
+  return findings.map((each) => ({ ...each, fault: isSwap ? "swap" : isHandover ? "handover" : each.fault }));
 }
 
 /** The `status.reconciled` after a pass. Children that were made in part by another revision are of none. */

@@ -1,5 +1,5 @@
 /** When an instance that waits is diagnosed, stalls, and is looked at again. */
-import { conditionOf, type KubernetesObject, textAt } from "@slipway/objects";
+import { conditionOf, type KubernetesObject, type ObjectRef, textAt } from "@slipway/objects";
 import type { Finding } from "../record/findings.ts";
 
 /** How long an instance waits before pods and events are read to say why. Most children are ready sooner. */
@@ -41,6 +41,8 @@ export interface ChildWait {
   readonly hasFailed: boolean;
   /** The child as the cluster has it. @default it does not exist yet */
   readonly live?: KubernetesObject | undefined;
+  /** The innermost instance on the way to the cause, with which the message begins. @default the child is no instance */
+  readonly from?: ObjectRef | undefined;
   /** When the verdict changes even if the child does not, in milliseconds from now. @default never */
   readonly recheckMs?: number | undefined;
 }

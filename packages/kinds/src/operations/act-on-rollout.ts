@@ -67,7 +67,7 @@ function confirm(choice: Choice, definition: KindDefinition): RolloutAction {
     (action === "approve" && String(rollout?.gate?.stage) !== choice.stage) ||
     (action === "resume" && (rollout?.stopped?.reason ?? "") !== choice.reason);
   if (action !== undefined && !hasMovedOn) return action;
-  throw new SlipwayError("The rollout has changed meanwhile, so nothing was done. Look at it again.", {
+  throw new SlipwayError("The release has changed meanwhile, so nothing was done. Look at it again.", {
     code: "USAGE",
   });
 }

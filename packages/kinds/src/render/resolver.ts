@@ -107,7 +107,7 @@ export async function resolveRender(
     const result = await run(fetched);
     if (result.outcome === "rendered") {
       keep(result.generated);
-      secrets.addOwnObjects(result.children.map(({ value }) => value.toJSON()));
+      secrets.addRendered(result.children.map(({ value }) => value.toJSON()));
       if (fetched.some(({ output }) => output?.repeated !== undefined)) {
         const second = await run(fetched.map((each) => ({ ...each, objects: each.output?.repeated ?? each.objects })));
         const random = findRandomOutput(result, second.outcome === "rendered" ? second : undefined);

@@ -18,6 +18,7 @@ export {
 export { configUsesOf, isPullSecretOf } from "./config-uses.ts";
 export { type ContainerExit, describeExit, exitsOf, failedProbeOf, untilSteadyMs } from "./container-exits.ts";
 export { type Failure, FailureError, formatFailure, type NextStep } from "./failure.ts";
+export { causesAndSteps, joinSentences, splitOrigin, withOrigin } from "./failure-messages.ts";
 export { type FieldSteps, isWithinField, locateField, readField, replaceField } from "./field-steps.ts";
 export { foldTexts } from "./fold-texts.ts";
 export {

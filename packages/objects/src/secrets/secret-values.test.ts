@@ -124,3 +124,30 @@ test("a looked-up credential is masked in a name, which has it in lower case", (
   secrets.addOwnObjects([{ apiVersion: "batch/v1", kind: "Job", metadata: { name: "a-xk29lmqp7" } }]);
   expect(secrets.mask("Job/a-xk29lmqp7")).toBe("Job/a-***");
 });
+
+test.for([
+  ["postgres://app:Generated123@orders-db.team:5432/app", "***@orders-db.team:5432/***"],
+  ["https://hooks.example.com/services/T0/B0", "***://hooks.example.com/***"],
+  ["orders-db.team", "orders-db.team"],
+  ["https://generated123.example.com", "***://***.example.com"],
+  ["https://db-generat.example.com", "***://db-***.example.com"],
+  ["https://api.looked-up.test/v1", "***://api.***/***"],
+  ["redis://hidden.corp:6379", "***"],
+  ["postgres://app:1234/56@orders-db/app", "***"],
+] as const)("of the rendered address %s, a message shows %s", ([address, shown]) => {
+  const secretWith = (stringData: Record<string, string>) => ({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: "a" },
+    stringData,
+  });
+  const values = new SecretValues();
+  values.addGenerated({ password: "Generated123" });
+  values.addObjects([secretWith({ domain: "looked-up.test", url: "https://hidden.corp/x" })]);
+  values.addOwnObjects([secretWith({ address })]);
+  expect(values.mask(`no route to ${address} now`), "earlier code may have read other values").toBe(
+    "no route to *** now",
+  );
+  values.addRendered([secretWith({ address })]);
+  expect(values.mask(`no route to ${address} now`)).toBe(`no route to ${shown} now`);
+});

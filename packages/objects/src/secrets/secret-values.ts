@@ -3,6 +3,7 @@ import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "../j
 import type { Difference } from "../manifests/diff.ts";
 import { decodeBase64, decodeUtf8, encodeUtf8 } from "./base64.ts";
 import { confidentialParts } from "./confidential.ts";
+import { hostsIn } from "./hosts.ts";
 import { MASK } from "./mask.ts";
 import { isNameKey } from "./names.ts";
 import { Quotations } from "./quotations.ts";
@@ -13,6 +14,9 @@ const minLength = 6;
 
 /** A credential of this length is not in a name by chance. It may be derived from a generated value. */
 const minStrongLength = 12;
+
+/** A word at a place where an address has its host, with the marks around it. */
+const hostCandidates = /(^|@|:?\/\/|host=)([a-z\d.-]+(?::\d+)?)(\/|:$|)/gi;
 
 /**
  * The values that one render has handled and that nobody may read in a message, a plan or a status. Most renders say
@@ -29,12 +33,17 @@ export class SecretValues {
   /** For each value of a Secret, whether every key that has it names a user or a database. */
   readonly #isName = new Map<string, boolean>();
   readonly #publicNames: string[] = [];
+  /** The Secrets that the present code renders. */
+  readonly #rendered: JsonObject[] = [];
+  /** What has not come from the kind's own code: generated values, and those of the Secrets that it reads. */
+  readonly #foreign = new Set<string>();
   #subject = "";
   #quotations: Quotations | undefined;
 
   addGenerated(values: Readonly<Record<string, string>>): void {
     for (const value of Object.values(values)) {
       this.#add([], [value]);
+      this.#foreign.add(value);
       this.#guardInNames(value);
     }
   }
@@ -65,19 +74,56 @@ export class SecretValues {
     }
   }
 
+  /**
+   * As {@link addOwnObjects}, for a result all of whose generated and looked-up values are known here. The hosts of the addresses in
+   * its Secrets stay readable, except for such values.
+   */
+  addRendered(objects: readonly (JsonValue | undefined)[]): void {
+    this.addOwnObjects(objects);
+    this.#rendered.push(...objects.filter(isJsonObject).filter(isSecret));
+  }
+
   /** Masks the values, and long parts of them, because a text may have been cut. */
   mask(text: string): string {
     const values = this.#values();
     this.#quotations ??= new Quotations(values, { findsParts: true });
-    let [result, done] = ["", 0];
+    const spans: [start: number, end: number][] = [];
     for (const [start, end] of this.#quotations.in(text).toSorted(([a], [b]) => a - b)) {
       const part = text.slice(start, end).replace(/^\W|\W$/g, "");
       if (part.length >= minLength && !values.has(part) && this.#subject.includes(part)) continue;
       if (this.#isNameInWord(text, start, end) || this.#isInOwnName(text, text.indexOf(part, start), part)) continue;
-      if (start > done || result === "") result += text.slice(done, start) + MASK;
-      done = Math.max(done, end);
+      const last = spans.at(-1);
+      if (last !== undefined && start <= last[1]) last[1] = Math.max(last[1], end);
+      else spans.push([start, end]);
     }
-    return result + text.slice(done);
+    const pieces = spans.map(
+      ([start, end], index) =>
+        text.slice(spans[index - 1]?.[1] ?? 0, start) + this.#maskAroundHost(text.slice(start, end)),
+    );
+    return pieces.join("") + text.slice(spans.at(-1)?.[1] ?? 0);
+  }
+
+  /** What stands for a quoted value: the mask, or `***@db:5432/***` if it has the host of a rendered address. */
+  #maskAroundHost(quoted: string): string {
+    const hosts = new Set(this.#rendered.flatMap(bytesOf).flatMap(([key, value]) => hostsIn(key, value)));
+    const names = new Set([...hosts].map(withoutPort));
+    for (const { 0: found, 1: lead = "", 2: host = "", 3: trail = "", index } of quoted.matchAll(hostCandidates)) {
+      if (!hosts.has(host) && !names.has(host)) continue;
+      const [before, after] = [quoted.slice(0, index), quoted.slice(index + found.length)];
+      const shown = this.#withoutForeign(host);
+      if (shown !== MASK && !after.includes("@")) return (before && MASK) + lead + shown + trail + (after && MASK);
+    }
+    return MASK;
+  }
+
+  /** Code may have cut a value or changed its case, so a word of a host is masked also if it is only a part of one. */
+  #withoutForeign(host: string): string {
+    const values = [...this.#foreign].filter(({ length }) => length >= minLength).map((value) => value.toLowerCase());
+    const isTaken = (part: string): boolean => values.some((value) => value.includes(part.toLowerCase()));
+    if (isTaken(withoutPort(host)) || this.#confidential.has(withoutPort(host))) return MASK;
+    return values
+      .reduce((rest, value) => rest.replaceAll(value, MASK), host.toLowerCase())
+      .replace(/[a-z\d]+/g, (word) => (word.length >= minLength && isTaken(word) ? MASK : word));
   }
 
   /** A password that equals a name is readable only after a kind, where nothing says that it is one. */
@@ -133,7 +179,9 @@ export class SecretValues {
         if (text.length < minLength || !isPrivate(text)) continue;
         this.#add([text, text.trim(), bytes], parts.includes(text) ? [...parts, bytes] : parts);
         for (const value of this.#guardedIn(key, text.trim(), parts, isOwn)) this.#guarded.add(value);
-        if (!isOwn) for (const part of parts) this.#guardInNames(part);
+        if (isOwn) continue;
+        for (const part of parts) this.#guardInNames(part);
+        for (const value of [text.trim(), ...parts]) this.#foreign.add(value);
       }
     }
     return this.#all;
@@ -166,6 +214,10 @@ export class SecretValues {
     }
     this.#quotations = undefined;
   }
+}
+
+function withoutPort(host: string): string {
+  return host.replace(/:\d+$/, "");
 }
 
 function imagesOf(object: JsonObject): readonly string[] {

@@ -93,7 +93,7 @@ async function annotate(
     ]);
   } catch (error) {
     if (!hasReason(error, "Invalid") && !hasReason(error, "Forbidden") && !isObjectTooLarge(error)) throw error;
-    cluster.host.logError(`${object.kind} ${name}: its rollout cannot be recorded for backups`, error);
+    cluster.host.logError(`${object.kind} ${name}: its release cannot be recorded for backups`, error);
     return undefined;
   }
 }

@@ -27,9 +27,11 @@ export async function awaitChildren(written: WrittenChildren): Promise<JudgedChi
 
 export function findUnreadyChild({ plan, readiness, waitingFor }: JudgedChildren): Findings {
   if (waitingFor === undefined) return plan.changes.some(isLeftToForeignAutoscaler) ? [unwatchedFinding] : [];
-  const { message, hasFailed, live, recheckMs } = waitingFor;
+  const { message, hasFailed, live, from, recheckMs } = waitingFor;
   const child = live && refOf(live);
-  const findings: Finding[] = [{ reason: hasFailed ? "ChildFailed" : "ChildNotReady", child, message, recheckMs }];
+  const findings: Finding[] = [
+    { reason: hasFailed ? "ChildFailed" : "ChildNotReady", child, from, message, recheckMs },
+  ];
   if (hasFailed && child && isJob(child)) findings.push({ reason: "JobFailed", child });
   // A verdict also expires while another finding leads.
   return readiness.recheckMs === undefined

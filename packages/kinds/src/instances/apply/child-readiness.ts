@@ -23,7 +23,18 @@ import {
   type ObjectKey,
   textAt,
 } from "@slipway/objects";
-import { exitsOf, hasStatusCode, isCustom, isJob, isWorkload, rollsOut, untilSteadyMs } from "@slipway/objects/facts";
+import { refOf } from "@slipway/objects/cluster";
+import {
+  exitsOf,
+  hasStatusCode,
+  isCustom,
+  isInstance,
+  isJob,
+  isWorkload,
+  rollsOut,
+  storedFindingsOf,
+  untilSteadyMs,
+} from "@slipway/objects/facts";
 import type { LiveObjects } from "../../record/children.ts";
 import type { PassContext } from "../context.ts";
 import { type ChildWait, diagnoseAfterMs } from "../timing.ts";
@@ -223,13 +234,23 @@ export class ChildReadiness {
       const reason = isCustom(live) ? textAt(complaint, "reason") : "";
       // The author's text from `readyWhen` is followed by the operator's reason and message, unless it already quotes that message.
       const [lead, detail] = message.includes(operatorMessage) ? ["", message] : [message, operatorMessage];
-      const parts = [formatReference(target.ref), lead, reason !== detail && reason, detail];
-      return { message: parts.filter(Boolean).join(": "), hasFailed, live, recheckMs: this.recheckMs };
+      const wait = { hasFailed, live, recheckMs: this.recheckMs };
+      if (lead === "" && isInstance(live)) return { ...wait, ...quoteNested(live, reason, detail) };
+      const cause = [formatReference(target.ref), lead, reason !== detail && reason, detail].filter(Boolean).join(": ");
+      return { ...wait, message: cause };
     }
     const absent = leaving ?? targets.find(({ key }) => !this.has(key));
     const fact = leaving === undefined ? "not applied yet" : "the old one is being deleted";
     return absent && { message: `${formatReference(absent.ref)}: ${fact}`, hasFailed: false };
   }
+}
+
+/** Names only the innermost instance before the cause, however many lie between. Its reason `Waiting` would add nothing. */
+function quoteNested(nested: KubernetesObject, reason: string, message: string): Pick<ChildWait, "from" | "message"> {
+  const deeper = storedFindingsOf(nested)[0]?.from;
+  if (deeper !== undefined && message.startsWith(formatReference(deeper))) return { from: deeper, message };
+  const from = refOf(nested);
+  return { from, message: [formatReference(from), reason !== "Waiting" && reason, message].filter(Boolean).join(": ") };
 }
 
 function earliestOf(delaysMs: readonly (number | undefined)[]): number | undefined {

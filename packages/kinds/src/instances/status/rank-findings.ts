@@ -2,6 +2,7 @@
 
 import { type ReconcileOutcome, reconciling, stalled } from "../../definition/outcome.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
+import { describeFailure } from "./failure-message.ts";
 import { findingOnlyInforms, findingRows, sentencesOfFindings } from "./wording.ts";
 
 export interface RankedFindings extends Pick<Finding, "fault" | "recheckMs"> {
@@ -28,17 +29,12 @@ export function rankFindings(found: Findings, isLate = false): RankedFindings {
     const [outcome, recheckMs] = [{ state: "ready", reason: "Ready", message } as const, earliestOf(notes)];
     return { outcome, findings: notes, polls: recheckMs !== undefined, recheckMs };
   }
-  const { stalls, waits = "Waiting", expires, hasNotes, isWatched } = findingRows[lead.reason];
+  const { stalls, waits = "Waiting", expires, isAboutChildren, isWatched } = findingRows[lead.reason];
   // A child that is not ready is the likely reason why a value is missing.
   const related = lead.reason === "ValueNeeded" ? ["ChildFailed", "ChildNotReady"] : [];
   const causes = sorted.filter(({ reason }) => reason === lead.reason || related.includes(reason));
-  const cause = sentencesOfFindings(causes).join("; ");
-  const added = notes.filter((note) => (hasNotes || findingRows[note.reason].followsAny) && !isQuoted(note, cause));
-  const message = sentencesOfFindings(added).reduce(
-    (text, note) => `${text.endsWith(".") ? text : `${text}.`} ${note}`,
-    cause,
-  );
-  const hasFailedChild = hasNotes && sorted.some(({ reason }) => reason === "ChildFailed");
+  const message = describeFailure(causes, notes);
+  const hasFailedChild = isAboutChildren && sorted.some(({ reason }) => reason === "ChildFailed");
   const stall = stalls ?? (expires && (isLate || hasFailedChild) ? "Waiting" : undefined);
   const wait: ReconcileOutcome =
     waits === "Paused" ? { state: "paused", reason: waits, message } : reconciling(waits, message);
@@ -48,21 +44,13 @@ export function rankFindings(found: Findings, isLate = false): RankedFindings {
   return { outcome, findings, polls: !isWatched || recheckMs !== undefined, fault: lead.fault, recheckMs };
 }
 
-/** Whether the message of the cause has a note already, as it does when it quotes a child's message. */
-function isQuoted(note: Finding, cause: string): boolean {
-  if (note.reason === "ConditionFailing")
-    return cause.includes(note.child.name) && cause.includes(note.message || note.cause || note.type);
-  if (note.reason !== "NewRevision" && note.from === undefined) return false;
-  return sentencesOfFindings([note, { ...note, from: undefined }]).some((sentence) => cause.includes(sentence));
-}
-
 /** Whether the status that `render` has returned is written. It must not announce children that are refused or put off. */
 export function showsOwnStatus(findings: Findings): boolean {
   const causes = findings.filter((each) => !findingOnlyInforms(each)).map(({ reason }) => reason);
   const others = causes.filter((reason) => !["HookRunning", "HookFailed", "HookRefused"].includes(reason));
   if (others.length < causes.length && (others.includes("ChildNotReady") || others.includes("ChildFailed")))
     return false;
-  return others.every((reason) => findingRows[reason].hasNotes && reason !== "ValueNeeded");
+  return others.every((reason) => findingRows[reason].isAboutChildren && reason !== "ValueNeeded");
 }
 
 function earliestOf(findings: Findings): number | undefined {

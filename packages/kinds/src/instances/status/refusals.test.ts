@@ -22,12 +22,13 @@ const immutable = (obstacle: object, live = web, path = "spec.selector.app") => 
 
 test.for<[string, ChildProblem[], string, RegExp]>([
   ["the server refuses a child", [invalid], "ApplyFailed", /^Deployment\/n\/web: .*replicas must be positive/],
+  ["it refuses two alike", [invalid, invalid], "ApplyFailed", /^[^;]*positive\. \S+ has the same fault$/],
   ["it refuses two", [invalid, quota], "ApplyFailed", /must be positive.*; .*exceeded quota/],
   [
     "a role grants more than the kind has",
     [refused("Forbidden", "permissions not currently held: a")],
     "ApplyFailed",
-    /held: a.*Add them to the kind's rules/,
+    /lacks: a.*add them to its rules, or else .*escalate/,
   ],
   [
     "a value is taken",

@@ -4,7 +4,7 @@ import type { Change, Target } from "@slipway/deploy";
 import { describeFields, describeProblem, explain, keepDataAdvice } from "@slipway/deploy/engine";
 import { ownerOf } from "@slipway/deploy/internal";
 import { formatDifference, formatReference, type KubernetesObject } from "@slipway/objects";
-import { isJob, remedy } from "@slipway/objects/facts";
+import { groupBy, isJob, joinSentences, remedy, splitOrigin } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import { adoptionMarkOf, isAdoptable } from "../../record/adoption-marks.ts";
 import type { Finding } from "../../record/findings.ts";
@@ -12,8 +12,10 @@ import { kubectlArgumentsFor } from "../../record/kubectl-arguments.ts";
 import { describeUniqueValue } from "../../record/unique-values.ts";
 import { type TransientFault, transientFaultOf } from "../cluster/faults.ts";
 import type { PassContext } from "../context.ts";
+import { describeSameFault } from "./failure-message.ts";
 import { describeRefusedConsequences, type RefusedConsequences } from "./refused-costs.ts";
 import { annotateSnippet, pasteSnippetAdvice } from "./remedies.ts";
+import { adviseTenant, withNarrowestRight } from "./server-refusals.ts";
 
 /** Why one child cannot be written. */
 export type ChildProblem = {
@@ -75,9 +77,14 @@ export function findingOfRefusal({ refusal, problems }: Refused, context: Wordin
   if (refusal) return { reason: refusal.is === "invalid" ? "ApplyFailed" : "NotAllowed", message: refusal.reason };
   if (problems.length === 0) return undefined;
   const [foreign, { parent }] = [foreignObjectsAmong(problems), context];
-  const message = problems
-    .filter(({ is }) => foreign.length === 0 || is === "foreign")
-    .map((each) => describeChildProblem(each, context))
+  const shown = problems.filter(({ is }) => foreign.length === 0 || is === "foreign");
+  const message = groupByCause(shown, context)
+    .map(([first, ...alike]) =>
+      joinSentences([
+        describeChildProblem(first, context),
+        describeSameFault(alike.map(({ target }) => formatReference(target.ref))),
+      ]),
+    )
     .join("; ")
     .replaceAll(");; ", "); ");
   if (foreign.length === 0) {
@@ -95,6 +102,31 @@ export function findingOfRefusal({ refusal, problems }: Refused, context: Wordin
   return { reason: "NotOwned", message: `${message}. ${advice} another name.` };
 }
 
+/** As {@link findingOfRefusal}, but for an instance's status: a finding for each cause, with what its tenant can do. */
+export function findingsOfProblems(problems: readonly ChildProblem[], context: Wording): readonly RefusalFinding[] {
+  const [foreign, fault] = [problems.find(({ is }) => is === "foreign"), transientFaultAmong(problems)];
+  return (foreign ? [problems] : groupByCause(problems, context)).flatMap((alike) => {
+    const [finding, first = alike[0]] = [findingOfRefusal({ problems: alike }, context), foreign];
+    if (finding === undefined) return [];
+    const advice = first?.is === "refused" ? adviseTenant(finding.message, context.parent.object) : "";
+    return { ...finding, message: joinSentences([finding.message, advice]), child: first?.target.ref, fault };
+  });
+}
+
+/** Puts together the children that the server refuses in the same words. */
+function groupByCause(
+  problems: readonly ChildProblem[],
+  context: Wording,
+): readonly (readonly [ChildProblem, ...ChildProblem[]])[] {
+  const causeOf = (problem: ChildProblem): string => {
+    const [{ text }, { ref }] = [splitOrigin(describeChildProblem(problem, context)), problem.target];
+    return problem.is === "refused"
+      ? text.replace(formatReference(ref), "").replace(`"${ref.name}" is forbidden`, "")
+      : text;
+  };
+  return [...groupBy(problems, causeOf).values()];
+}
+
 export function describeChildProblem(problem: ChildProblem, context: Wording): string {
   const { target, error } = problem;
   switch (problem.is) {
@@ -109,7 +141,7 @@ export function describeChildProblem(problem: ChildProblem, context: Wording): s
     case "refused":
       return problem.reason === undefined
         ? describeRequestError(target, error)
-        : describeProblem(target, target.ref, problem.reason);
+        : describeProblem(target, target.ref, withNarrowestRight(problem.reason, target.body));
     case "irreplaceable":
       return describeProblem(target, target.ref, describeObstacle(problem, problem.change, context));
   }
@@ -117,9 +149,7 @@ export function describeChildProblem(problem: ChildProblem, context: Wording): s
 
 /** Words the error of a request about one object. */
 export function describeRequestError(target: Target, error: unknown): string {
-  const fact = explain(error, target.body);
-  const advice = fact.includes("permissions not currently held:") ? ". Add them to the kind's rules." : "";
-  return describeProblem(target, target.ref, fact + advice);
+  return describeProblem(target, target.ref, withNarrowestRight(explain(error, target.body), target.body));
 }
 
 /**
@@ -149,7 +179,11 @@ function describeObstacle(found: ReplacementObstacle, change: ChildReplacement, 
 }
 
 /** The server's words, with the values that differ in the fields that it names. */
-function describeImmutable({ fields, differences = [] }: ChildReplacement, { secrets }: Wording): string {
+function describeImmutable({ target, fields: all, differences = [] }: ChildReplacement, { secrets }: Wording): string {
+  // The server also misses the selector that it has generated for a Job, which is none of the author's doing.
+  const isGenerated = (field: string): boolean =>
+    isJob(target.ref) && /^spec\.(?:selector|template\.metadata\.labels)\b/.test(field);
+  const fields = [...new Set(all.every(isGenerated) ? all : all.filter((field) => !isGenerated(field)))];
   const named = fields.map((field) => field.split(/[: ]/, 1).join());
   const values = differences
     .filter(({ path }) => named.some((name) => path.startsWith(name)))

@@ -3,7 +3,7 @@
 import { findingsFormat, storedFindingsOf } from "@slipway/deploy/engine";
 import { byCodeUnit, conditionOf, type JsonObject, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { groupBy, keyOf, shortenAroundRemedies } from "@slipway/objects/facts";
+import { groupBy, keyOf, shortenAroundRemedies, splitOrigin } from "@slipway/objects/facts";
 import type { SecretValues } from "@slipway/objects/secrets";
 import type { Finding, Findings } from "../../record/findings.ts";
 import { isManagedBy } from "../../record/owners.ts";
@@ -45,7 +45,7 @@ export function formatFindings({ findings = [], outcome }: RankedFindings): Json
       ...(finding.child && { child: { ...finding.child, name: brief(finding.child.name) } }),
       ...(finding.from && { from: { ...finding.from } }),
       facts: mapFacts(finding, brief),
-      message: brief(message),
+      message: brief(splitOrigin(message).text),
     })),
   );
   return items.length === 0 ? undefined : { format: findingsFormat, items };

@@ -2,7 +2,7 @@
 
 import { GIVE_UP, RESTART_ON_CONFIG_CHANGE } from "@slipway/deploy/engine";
 import { formatGroupKind, formatReference, type ObjectRef } from "@slipway/objects";
-import { remedy } from "@slipway/objects/facts";
+import { joinSentences, remedy } from "@slipway/objects/facts";
 import { kindsNamespace } from "../../definition/kind-definition.ts";
 import { listSome } from "../../definition/names.ts";
 import type { ReconcileOutcome, StallReason } from "../../definition/outcome.ts";
@@ -20,9 +20,9 @@ interface Row<Found> {
   readonly expires?: true;
   /** Whether a watch tells when the stall or wait ends, so that nothing is polled. */
   readonly isWatched?: true;
-  /** Whether the findings that inform follow this one in the message, as they do in that of a ready instance. */
-  readonly hasNotes?: true;
-  /** Whether the finding is said even after one that lacks `hasNotes`. */
+  /** Whether the finding is about the state of children, so that their remedies and the trouble of their pods follow it. */
+  readonly isAboutChildren?: true;
+  /** Whether the finding may be a part of any failure's cause, and so follows it in the message. */
   readonly followsAny?: true;
   readonly onlyIfReady?: true;
   /** Whether the message of a ready instance leaves the finding out. It is stored all the same. */
@@ -40,11 +40,13 @@ const quote = ({ message }: { readonly message: string }): string => message;
 const nameOf = ({ child }: About): string => formatReference(child);
 const shortNameOf = ({ child }: About): string => formatReference({ ...child, namespace: "" });
 const after = (lead: string) => (items: Items) => `${lead} ${listSome(items)}`;
-const forChildren = { waits: "Waiting", expires: true, hasNotes: true } as const;
+/** A failure of a render that is not the author's own way to refuse a spec. */
+const isDefect = /^(?:\S+: )?(?:(?:Type|Reference|Range|Internal)Error: |render returned an invalid status)/;
+const forChildren = { waits: "Waiting", expires: true, isAboutChildren: true } as const;
 
 /**
  * A row for each reason of a finding, in the order of precedence. The first row that stalls or waits decides the
- * conditions. The rows that inform follow it in their order.
+ * conditions. The rows that inform are the notes of a ready instance.
  */
 export const findingRows: { readonly [Reason in Finding["reason"]]: Row<Finding & { readonly reason: Reason }> } = {
   Paused: { waits: "Paused", isWatched: true, says: () => `Remove the annotation ${pausedAnnotation} to resume.` },
@@ -72,7 +74,11 @@ export const findingRows: { readonly [Reason in Finding["reason"]]: Row<Finding 
     stalls: "ApplyFailed",
     says: (it) => `${it.message}. Nothing has been created. Delete the instance, and order it under another name.`,
   },
-  RenderFailed: { stalls: "RenderFailed", says: quote },
+  RenderFailed: {
+    stalls: "RenderFailed",
+    says: ({ message }) =>
+      joinSentences([message, isDefect.test(message) ? "The kind's author has to correct that" : ""]),
+  },
   SecretLost: { stalls: "SecretLost", says: quote },
   NotAllowed: { stalls: "NotAllowed", says: quote },
   RightDropped: { stalls: "NotAllowed", says: quote },
@@ -97,11 +103,11 @@ export const findingRows: { readonly [Reason in Finding["reason"]]: Row<Finding 
   },
   KindNotServed: { ...forChildren, says: quote },
   ValueNeeded: { ...forChildren, says: quote },
-  ChildFailed: { stalls: "Waiting", hasNotes: true, says: quote },
+  ChildFailed: { stalls: "Waiting", isAboutChildren: true, says: quote },
   ChildNotReady: { ...forChildren, says: quote },
   GrowthForbidden: {
     stalls: "ApplyFailed",
-    hasNotes: true,
+    isAboutChildren: true,
     says: () => "All changes are applied, except for the size of a volume",
   },
 
@@ -217,7 +223,7 @@ export const findingRows: { readonly [Reason in Finding["reason"]]: Row<Finding 
     rises: true,
     says: (it) => `${nameOf(it)} is left behind, without any quota or policy of this instance`,
   },
-  RightLost: { says: () => "It worked until its kind lost a right, so a rollout watches it like a ready instance" },
+  RightLost: { says: () => "It worked until its kind lost a right, so a release watches it like a ready instance" },
   Unwatched: { says: () => "" },
   Kept: { onlyIfReady: true, says: nameOf, lists: after("Marked to be kept:") },
   StalePods: {
