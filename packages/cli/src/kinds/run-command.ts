@@ -136,7 +136,7 @@ async function runOne(
     if (hasEnded(run)) {
       const output = formatTerminations(await terminationsOfAction(live, action, client, signal), "");
       const again = { label: "To run it again", text: `slipway kinds run ${instanceArguments(ref, action)}` };
-      const { causes, steps } = causesAndSteps([printable(run.message)], [again]);
+      const { causes, steps } = causesAndSteps([printable(run.message ?? "")], [again]);
       const what = printable(`${formatReference(ref)}: ${action} ${run.state.toLowerCase()}`);
       const failure = {
         what,
