@@ -206,7 +206,7 @@ describe("new code", () => {
 
   test("that was rejected says how to have it checked again, and then goes through with a consent on the claim", async () => {
     await using scene = await open("Shop", { replicas: 2 });
-    const [, command = ""] = /checked again, run: slipway (.*)$/.exec(await scene.publish(shop({ replicas: 1 }))) ?? [];
+    const [, command = ""] = /checked again: slipway (.*)$/.exec(await scene.publish(shop({ replicas: 1 }))) ?? [];
     const resume = () => scene.run(...command.split(" "));
     expect(await resume()).toMatchObject({
       code: 1,
