@@ -57,9 +57,9 @@ function shortTrialOf(id: string, first: Change, deadlineSeconds: number): Trial
 const timedTrialOf = (id: string, first: Change, tenants: readonly Tenant[]): Trial =>
   new Trial(id, first, { cluster, folder: folder.path, tenants, hasVerifyPath: true, hasPrometheus: true });
 
-function formatTenant({ name, sent, failed, lost, outageSeconds, isHarmed }: TenantOutcome): string {
+function formatTenant({ name, sent, failed, lost, isReadable, outageSeconds, isHarmed }: TenantOutcome): string {
   const end = Number.isFinite(outageSeconds) ? `served again after ${outageSeconds} s` : "not served again";
-  return `${name} ${isHarmed ? "was harmed" : "restarted"}: ${failed} of ${sent} requests failed, ${lost} rows lost, ${end}`;
+  return `${name} ${isHarmed ? "was harmed" : "restarted"}: ${failed} of ${sent} requests failed, ${lost} rows ${isReadable ? "lost" : "unreadable"}, ${end}`;
 }
 
 async function release(id: string, change: Change, trial: Trial): Promise<Outcome> {
@@ -149,8 +149,9 @@ describe.skipIf(namedContext)("timed releases", () => {
     const trial = await reuseOrSetUp(isLossy ? undefined : used.shift(), fresh);
     const outcome = await release(id, change, trial);
     const longestOutage = Math.max(...outcome.tenants.map(({ outageSeconds }) => outageSeconds));
-    // The revert of a completed release would take all its waves again.
-    if (!isLossy && outcome.code !== 0 && Number.isFinite(longestOutage)) used.push(trial);
+    // A revert takes a verified wave for each tenant that has kept the change, which is slower than a new trial.
+    const isAsBefore = outcome.tenants.every(({ hasMoved }) => !hasMoved);
+    if (!isLossy && isAsBefore && Number.isFinite(longestOutage)) used.push(trial);
     else await trial[Symbol.asyncDispose]();
 
     expect(outcome.output).not.toMatch(noResult);

@@ -33,7 +33,9 @@ export interface TenantOutcome {
   readonly name: string;
   readonly sent: number;
   readonly failed: number;
+  /** Rows that cannot be read count as lost. */
   readonly lost: number;
+  readonly isReadable: boolean;
   /** It is infinite if the tenant was not served again. */
   readonly outageSeconds: number;
   readonly isHarmed: boolean;
@@ -157,7 +159,7 @@ export class Trial {
   #publish(...flags: string[]): Promise<string> {
     const args = [bin, "apply", "kinds", "--env=production", "--yes", "--timeout=1800", ...flags];
     // Building the kinds must not take the CPU from the tenants of other trials.
-    return runProgram("nice", [process.execPath, ...args], {
+    return runProgram("sh", ["-c", 'exec nice "$@" 2>&1', "sh", process.execPath, ...args], {
       cwd: this.#project,
       env: { KUBECONFIG: this.#options.cluster.kubeconfig, NO_COLOR: "1" },
     });
@@ -212,11 +214,10 @@ export class Trial {
       );
       const visits = visitor.visitsSince(startMs);
       const written = visitor.visitsSince(0).filter(({ isServed }) => isServed);
-      // Rows that cannot be read count as lost.
       const table = await site
         .kubectl("exec", server, "--", "psql", "-U", "app", "-XAtc", "table public.rows")
-        .catch(() => "");
-      const rows = new Set(table.split("\n"));
+        .catch(() => undefined);
+      const rows = new Set(table?.split("\n"));
       const lost = written.filter(({ row }) => !rows.has(row)).length;
       const hasRestarted = (await site.field(server, ".metadata.uid").catch(() => "")) !== uid;
       const outageSeconds = outageSecondsOf(visits);
@@ -225,6 +226,7 @@ export class Trial {
         sent: visits.length,
         failed: visits.filter(({ isServed }) => !isServed).length,
         lost,
+        isReadable: table !== undefined,
         outageSeconds,
         isHarmed: lost > 0 || outageSeconds > (hasRestarted ? restartSeconds : 0),
         hasMoved: (await readRevisions()) !== revisions,
@@ -239,5 +241,5 @@ function until(isDone: () => boolean): Promise<boolean> {
 
 function asRefusal(error: unknown): Omit<Outcome, "tenants"> {
   if (!(error instanceof ProgramFailedError)) throw error;
-  return { code: error.exitCode, output: error.stdout + error.stderr };
+  return { code: error.exitCode, output: error.stdout };
 }
