@@ -221,6 +221,7 @@ test("promtool accepts the alert rules, and each fires on the controller's metri
       ["RolloutStopped", "InstancesStalled", "PassesFailing"],
     ],
     [await seriesOf([{ ...kind, problems: { named, omitted: 1 } }]), ["InstanceProblem", "ProblemsOmitted"]],
+    [await seriesOf([{ ...kind, harmed: ["team/db"], awaitsApproval: true }]), ["InstanceHarmed", "ApprovalWaiting"]],
     [await seriesOf(), ["NoLeader"]],
     [[], ["NoLeader"]],
   ] as const;
@@ -236,6 +237,6 @@ test("promtool accepts the alert rules, and each fires on the controller's metri
     ],
   }));
   await place.write({ "alerts.yaml": rules, "test.json": JSON.stringify({ rule_files: ["alerts.yaml"], tests }) });
-  expect(await place.pass("promtool check rules alerts.yaml")).toContain("SUCCESS: 6 rules found");
+  expect(await place.pass("promtool check rules alerts.yaml")).toContain("SUCCESS: 8 rules found");
   expect(await place.pass("promtool test rules test.json")).toContain("SUCCESS");
 });

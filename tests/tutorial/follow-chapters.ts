@@ -16,8 +16,8 @@ export async function followChapters(reader: Reader, pods: "real" | "simulated")
   await reader.follow(5);
   expect(await logLevels()).toBe("info info");
 
-  expect(await reader.follow(6, "slipway apply")).toContain("RolloutStopped: marketing/blog");
-  expect(await get("deployments -A", "..initContainers[*].command[2]")).toBe("exit 1");
+  expect(await reader.follow(6, "slipway apply")).toContain("stopped at marketing/blog (RolloutStopped)");
+  await expect.poll(() => get("deployments -A", "..initContainers")).toBe("");
   await expectAnswers();
   await reader.follow(6, "kinds undo");
   expect(await get("deployments -A", "..initContainers")).toBe("");

@@ -164,7 +164,7 @@ test("a kind is planned, rolled out, undone, resumed and deleted", async () => {
   await write("note.ts", noteModule({ text: 'name === "b" ? "broken" : "two"' }));
   const stalled = await slipway("apply note.ts");
   expect(stalled.code, stalled.all).toBe(1);
-  expect(stalled.stderr).toMatch(/error: Note: RolloutStopped: default\/b.*slipway kinds undo Note/);
+  expect(stalled.stderr).toMatch(/error: .* stopped at default\/b \(RolloutStopped\).*slipway kinds undo Note/s);
   expect(await textOf(client, "d")).toBe("one");
   expect((await slipway("explain note/b")).stdout).toContain("└─ ConfigMap/b");
 
@@ -401,13 +401,13 @@ test("kinds status, history and doctor say what has gone wrong, and agree", asyn
   ctrlC.abort();
   expect(await watching.result).toMatchObject({ code: 0, stderr: "" });
   const { stdout } = await slipway("kinds status note.ts");
-  expect(stdout).toMatch(/^TREE .*\ndefault\/a +Note +failed /m);
+  expect(stdout).toMatch(/^INSTANCE {2}.*\ndefault\/a +Note +failed /m);
   expect(stdout).toMatch(/^notes-\w+ +stopped +1\nnotes-\w+ +stable +3$/m);
   expect(stdout).toMatch(
-    /^2 instances of Note stalled \(RenderFailed\): default\/c, default\/d\n {2}default\/c: .*note\.ts:11.*\n {2}To see more: slipway kinds render Note default\/c --live$/m,
+    /^2 instances of Note stalled \(RenderFailed\): default\/c, default\/d\n {2}default\/c: .*\n.*note\.ts:11.*\n {2}To see more: slipway kinds render Note default\/c --live$/m,
   );
   expect(stdout).toMatch(
-    /^1 instance of Note stalled \(Waiting\): default\/a\n.*\n {2}To see more: slipway explain Note\/a -n default$/m,
+    /^The release of Note has stopped at default\/a .*To see more: +slipway explain Note\/a -n default$/ms,
   );
   await rename(join(folder, "note.ts"), join(folder, "away"));
   expect(await slipway("kinds render Note default/c --live")).toMatchObject({

@@ -157,8 +157,8 @@ test("neither apply nor undo succeeds while an instance is down that an abandone
 
   for (const name of "abc") await order(name);
   await failWith("23");
-  expect(await apply(2)).toMatch(/^1 .*RolloutStopped: default\/b/s);
-  expect(await apply(3)).toMatch(/^1 .*RolloutStopped: default\/b/s);
+  expect(await apply(2)).toMatch(/^1 .*stopped at default\/b \(RolloutStopped\)/s);
+  expect(await apply(3)).toMatch(/^1 .*stopped at default\/b \(RolloutStopped\)/s);
   await order("d");
   expect(await releases()).toBe("2311");
 
@@ -169,7 +169,7 @@ test("neither apply nor undo succeeds while an instance is down that an abandone
   expect(await slipway("kinds", "undo", "Thing")).toMatch(stillDown);
   expect(await apply(2)).toMatch(/^1 .*was withdrawn.*slipway\/withdrawn/s);
   cluster.clock.advance(601_000);
-  expect(await apply(1)).toMatch(/^1 .*default\/b moved earlier and did not recover/s);
+  expect(await apply(1)).toMatch(/^1 .*stopped at default\/b \(RolloutStopped\)/s);
 
   expect(await apply(4)).toMatch(/^0 .*4 of 4 instances/s);
   expect(await releases()).toBe("4444");

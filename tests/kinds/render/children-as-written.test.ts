@@ -50,7 +50,7 @@ test("a refused Role names the rights that the kind lacks", async () => {
   const body =
     'add("rbac.authorization.k8s.io/v1", "Role")("a", { rules: [{ apiGroups: [""], resources: ["endpoints"], verbs: ["get"] }] });';
   await using cluster = await startWith([moduleOf(body, 'creates: ["roles.rbac.authorization.k8s.io"],')]);
-  expect(messageOf(await cluster.says("not currently held"))).toMatch(/"endpoints".*"get".*the kind's rules/);
+  expect(messageOf(await cluster.says("endpoints"))).toMatch(/"endpoints".*"get".*its rules/);
 });
 
 test("only unique writes its note on a child", async () => {

@@ -71,6 +71,15 @@ export const returningCases: readonly [string, History][] = [
     ]),
   ],
   [
+    "another release does not take a broken tree as its fix, which would close the way back",
+    shops([
+      store({ version: 1, flaw: "crashes" }),
+      { do: "wait", seconds: 10 },
+      { do: "commit", codes: { Front: { version: 2 } } },
+      ...runs("0 2 0", "0 2 0"),
+    ]),
+  ],
+  [
     "a resume during the return waits for its end",
     shops([store({ version: 1, flaw: "crashes" }), { do: "awaitStop" }, resume, ...runs(old, old)]),
   ],

@@ -109,6 +109,10 @@ export const verifiedCases = Object.entries<History>({
     ...watched,
     steps: [app(1, leaks), wait(40), app(2, { image: 1, ...leaks }), ...rests(2, 0, 0)],
   },
+  "a verification that has never passed stops a fix after its first tree": {
+    ...apps,
+    steps: [...[0, 1, 2].map((index) => trouble(index, "fails")), app(1, { flaw: "crashes" }), { do: "rest" }, app(2)],
+  },
   "a run without a result keeps its pace during a stop": {
     ...apps,
     trees: orders("App", 3, [0]),
@@ -158,18 +162,6 @@ export const verifiedCases = Object.entries<History>({
 
 /** By their titles in docs/known-faults.md. Each history breaks a rule, and becomes a case once its fault is mended. */
 export const knownReleaseFaults: Record<string, { breaks: Rule; history: History }> = {
-  "A verification that has never passed does not stop a fix": {
-    breaks: "a broken verifier releases nothing",
-    history: {
-      ...apps,
-      steps: [
-        ...[0, 1, 2].map((index) => trouble(index, "fails")),
-        app(1, { flaw: "crashes" }),
-        { do: "rest" },
-        app(2),
-      ],
-    },
-  },
   "A quick second commit lets another instance overtake the first": {
     breaks: "one tree tries each change",
     history: {

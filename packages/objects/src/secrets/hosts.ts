@@ -6,10 +6,13 @@ const inUrl = new RegExp(String.raw`://(?:[^\s/]{0,500}@)?(${host})(?=[/?\s"',;]
 const inSetting = new RegExp(String.raw`(?<=^|[\s;_])host=(${host})(?=[\s;]|$)`, "gi");
 const alone = new RegExp(`^(${host})$`, "gi");
 
+/** Some schemes have a credential where others have the host, as in `pbul://TOKEN`. */
+const token = /[A-Z]|[a-z\d]{20}/;
+
 /** Each host has its port, if the value gives one. */
 export function hostsIn(key: string, value: string): readonly string[] {
   const isAddress = /(?:host(?:[-_.]?name)?|addr(?:ess)?|endpoint)$/i.test(key);
   return [inUrl, inSetting, ...(isAddress ? [alone] : [])].flatMap((pattern) =>
-    Array.from(value.matchAll(pattern), ([, found = ""]) => found),
+    Array.from(value.matchAll(pattern), ([, found = ""]) => found).filter((found) => !token.test(found)),
   );
 }

@@ -36,6 +36,8 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
   /** The trees that somebody has skipped since all kinds last got new code. */
   const skipped = new Set<string>();
   let wasPaused = false;
+  /** Whether Store and Shop have learned one protocol in two releases, so that each needs the other. */
+  let isFixedApart = false;
 
   const trees = () => [...fleet.trees.values()];
   const lags = (kind: KindName, { members }: Tree) =>
@@ -105,6 +107,8 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
     const [tied, codes] = [tiedTo(kind), publishedCodes(fleet)];
     // reference/instances.md: "After an undo, each halted kind waits for its own `kinds resume` or `kinds undo`"
     if (tied.some((each) => isBad(each, codes) || halted.has(each) || isWithdrawn(fleet.definitionOf(each)))) return;
+    // reference/return-on-failure.md: "If the correction is in a kind outside the release, publish it together"
+    if (fleet.history.returns && isFixedApart) return;
     // reference/stages.md: "lets no further wave begin, also of later revisions, until `kinds resume` or `kinds undo`"
     if (wasPaused && tied.some((each) => gateOf(fleet.definitionOf(each)) === "Paused")) return;
     const active = fleet.membersOf(kind).flatMap(({ tree }) => (isLeftOut(tree, fleet) ? [] : tree));
@@ -127,6 +131,10 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
       if (step.do === "delete" || step.do === "pauseTree" || step.do === "hold") hasLostTree ||= isUnderWay(fleet);
       if (step.do !== "commit") return;
       const [codes, news] = [{ ...publishedCodes(fleet), ...step.codes }, changedBy(step, fleet)];
+      const [unchanged] = (["Store", "Shop"] as const).filter((kind) => !news.includes(kind));
+      isFixedApart =
+        unchanged !== undefined &&
+        (isFixedApart || (isMismatched(publishedCodes(fleet)) && !isMismatched(codes) && !isStable(unchanged)));
       for (const kind of news) {
         changed.add(kind);
         if (isBad(kind, codes)) spoiled.add(kind);

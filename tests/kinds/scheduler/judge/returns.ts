@@ -12,6 +12,7 @@ import {
   isWithdrawn,
   membersAhead,
   publishedOf,
+  revisionsOf,
   rootOf,
   runs,
   stableOf,
@@ -32,6 +33,12 @@ export function judgeReturns(fleet: Fleet, fail: Fail): Judge {
   const fails = (tree: Tree) => isBroken(tree) || verifiersOf(tree).some(hasRegressed);
   const isLatest = (kind: KindName, tree: Tree) =>
     runs(tree.members.get(kind)?.object) === runs(fleet.definitionOf(kind));
+
+  const hasPassedAll = (tree: Tree) =>
+    is("Ready", rootOf(tree)) &&
+    !isBroken(tree) &&
+    !harmed.has(tree) &&
+    verifiersOf(tree).every(({ results }) => `${results.at(-1)?.revisions}` === `${revisionsOf(tree)}`);
 
   function judgeReturn(kind: KindName, tree: Tree, former: string): void {
     const definition = fleet.definitionOf(kind);
@@ -79,6 +86,7 @@ export function judgeReturns(fleet: Fleet, fail: Fail): Judge {
         else judgeMove(kind, tree, revision);
       }
       if (isBroken(tree) || hasFailedAfterMove(tree) || is("Stalled", rootOf(tree))) harmed.add(tree);
+      for (const [each, waiting] of owed) if (isLatest(each, tree) && hasPassedAll(tree)) waiting.delete(tree);
     },
     atRest() {
       for (const tree of fleet.history.returns ? mayReturn : []) {

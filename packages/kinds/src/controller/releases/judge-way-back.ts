@@ -9,12 +9,14 @@ import { appliedRevisionOf } from "../../instances/cause/pass-cause.ts";
 import type { InstanceController } from "../../instances/instance-controller.ts";
 import { listsAllChildren } from "../../instances/render/extent.ts";
 import { renderWithRevision } from "../../instances/unique/upcoming-values.ts";
+import { activePodsOf, isStuckPod, type PodReader } from "../../instances/workloads/pods.ts";
 import type { PlannedConsequence } from "../../preview/instances/describe-plan.ts";
 import type { PossibleMigration } from "../../preview/instances/find-migrations.ts";
 import { findPossibleMigrations, mayHaveMigrated, workFormsIn } from "../../preview/instances/find-migrations.ts";
 import type { FindNestedKind, OpenedKind } from "../../preview/instances/preview.ts";
 import type { ReturnPreview } from "../../preview/instances/preview-return.ts";
 import { previewReturn } from "../../preview/instances/preview-return.ts";
+import { runningSecretsAdder } from "../../preview/instances/running-secrets.ts";
 import { runsStable } from "../../release/decide/recovery.ts";
 import type { WayBack } from "../../release/decide/release.ts";
 import type { Member, Tree } from "../../release/decide/trees.ts";
@@ -43,7 +45,7 @@ export async function judgeWayBack(tree: Tree, linked: readonly InstanceControll
     if (earlier.gap !== undefined) throw new Error(earlier.gap);
     const migration = await findMigration(members, earlier);
     if (migration === undefined) return "safe";
-    if (migration.isRunning) return { why: `${migration.name} is running, and may be migrating its data`, untilMs };
+    if (migration.activeJob) return { why: `${migration.name} is running, and may be migrating its data`, untilMs };
     return {
       why: `${migration.name} has run in a form that the earlier revision does not have, and a migration cannot be taken back`,
     };
@@ -83,13 +85,11 @@ async function renderEarlier(
   };
   const findNested: FindNestedKind = async (ref) => {
     const found = linked.find(({ kind }) => formatGroupKind(kind.state.definition.spec) === formatGroupKind(ref));
-    return (
-      found && {
-        kind: found.kind,
-        onPlan,
-        revisionFor: async () => found.assigned.revisions.get(found.assigned.stable),
-      }
-    );
+    const stable = found?.assigned.revisions.get(found.assigned.stable);
+    const latest = found?.assigned.revisions.get(found.assigned.latest);
+    if (found === undefined || latest === undefined) return undefined;
+    const addRunningSecrets = runningSecretsAdder(found.kind.state.definition, latest, found.kind);
+    return { kind: found.kind, onPlan, addRunningSecrets, revisionFor: async () => stable };
   };
   const ahead = members.filter(({ member }) => !runsStable(member));
   if (ahead[0] === undefined) throw new Error("its instances are gone");
@@ -101,7 +101,7 @@ async function renderEarlier(
   return { previews, forms, gap: previews.find(({ waits }) => waits)?.waits ?? gaps[0] };
 }
 
-/** A Job that is still running when its instance has stalled is taken to hang, and holds up nothing. */
+/** A migration that has succeeded, or else one that is running. */
 async function findMigration(
   members: readonly LiveMember[],
   { forms, previews }: EarlierRender,
@@ -123,7 +123,13 @@ async function findMigration(
     if (context === undefined || !listsAllChildren(context.rendered))
       throw new Error(`it is not known which Jobs of ${shortName(refOf(object))} have run`);
     const changed = findPossibleMigrations(context, sinceMs).filter(({ form }) => !earlier.includes(form));
-    found.push(...changed.filter(({ isRunning }) => !isRunning || member.instance.stall === undefined));
+    for (const each of changed)
+      if (each.activeJob === undefined || (await mayStillSucceed(each.activeJob, context))) found.push(each);
   }
-  return found.find(({ isRunning }) => !isRunning) ?? found[0];
+  return found.find(({ activeJob }) => activeJob === undefined) ?? found[0];
+}
+
+async function mayStillSucceed(job: KubernetesObject, reader: PodReader): Promise<boolean> {
+  const pods = await activePodsOf(job, reader);
+  return pods.length === 0 || !pods.every(isStuckPod);
 }

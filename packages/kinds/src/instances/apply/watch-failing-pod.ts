@@ -3,10 +3,19 @@
 import { podsBelow, podsOf, withNeeds } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
 import { objectsAt, textAt } from "@slipway/objects";
-import { exitsOf, isActivePod, isCustom, isInstance, templateOf } from "@slipway/objects/facts";
+import {
+  exitsOf,
+  isActivePod,
+  isCompleteJob,
+  isCustom,
+  isInstance,
+  templateOf,
+  untilSteadyMs,
+} from "@slipway/objects/facts";
 import type { FailingPod } from "../../record/failing-pod.ts";
 import { failingPodOf, podPatienceMs } from "../../record/failing-pod.ts";
 import type { Findings } from "../../record/findings.ts";
+import { hookRunOf } from "../../record/hook-run.ts";
 import { diagnoseAfterMs } from "../timing.ts";
 import type { JudgedChildren } from "./await-children.ts";
 
@@ -23,8 +32,8 @@ export async function watchFailingPod(
   const pods = waitedMs < diagnoseAfterMs ? [] : await podsThatShouldRun(judged);
   const [known, nowMs] = [failingPodOf(parent.object), host.now().getTime()];
   const newest = pods.filter(isPodFailing).sort((a, b) => createdMsOf(b) - createdMsOf(a))[0];
-  // A container runs between two crashes, so the time goes on for as long as its workload is not ready.
-  const same = pods.find(({ metadata }) => metadata.uid === known?.uid);
+  // A container runs between two crashes, so the time goes on until it has left its loop.
+  const same = pods.find((each) => each.metadata.uid === known?.uid && !hasRecovered(each, host.now()));
   const pod = same && !(newest && createdMsOf(newest) > createdMsOf(same)) ? same : newest;
   if (pod === undefined) return { findings: [] };
   const { sinceMs = nowMs, isOverdue: wasOverdue = false } = (pod === same && known) || {};
@@ -35,7 +44,7 @@ export async function watchFailingPod(
   };
 }
 
-/** The pods of the children that are not ready although all that they depend on is. What cannot be read is left out. */
+/** The pods of the upgrade hooks, and of the children that are not ready although all that they depend on is. What cannot be read is left out. */
 async function podsThatShouldRun({
   plan,
   live,
@@ -51,6 +60,10 @@ async function podsThatShouldRun({
     const own = isCustom(child) ? podsBelow(child, isActivePod, reader, { signal }) : podsOf(child, reader, { signal });
     pods.push(...(await own.catch(() => [])).filter((pod) => hasPresentTemplate(pod, child)));
   }
+  const isUpgradeHook = (object: KubernetesObject): boolean =>
+    hookRunOf(object, context.parent.object)?.event.endsWith("-upgrade") === true;
+  for (const hook of context.cached.filter((each) => isUpgradeHook(each) && !isCompleteJob(each)))
+    pods.push(...(await podsOf(hook, reader, { signal }).catch(() => [])));
   return pods.filter((pod) => isActivePod(pod) && pod.metadata.deletionTimestamp === undefined);
 }
 
@@ -66,6 +79,11 @@ function isPodFailing(pod: KubernetesObject): boolean {
     containers.some((each) => failingReasons.includes(textAt(each, "state", "waiting", "reason"))) ||
     exitsOf(pod).some(({ isPrevious, status }) => !isPrevious && Boolean(status.restartCount))
   );
+}
+
+function hasRecovered(pod: KubernetesObject, now: Date): boolean {
+  const isRunning = textAt(pod, "status", "phase") === "Running" && !isPodFailing(pod);
+  return isRunning && exitsOf(pod).every((exit) => untilSteadyMs(exit, now) === 0);
 }
 
 function createdMsOf({ metadata }: KubernetesObject): number {

@@ -22,7 +22,8 @@ type Render = Pick<PreparedPass, "targets" | "hooks" | "order">;
 export interface PossibleMigration {
   readonly name: string;
   readonly form: string;
-  readonly isRunning: boolean;
+  /** The Job, if it has not ended yet. */
+  readonly activeJob?: KubernetesObject | undefined;
 }
 
 /** Whether an instance has anything that {@link findPossibleMigrations} could find, so that a render is needed. */
@@ -43,20 +44,18 @@ export function findPossibleMigrations(context: PassContext, sinceMs: number): r
     .runs.filter(({ state, completionTime }) => state === "Succeeded" && isRecent(completionTime))
     .map(({ action }) => action);
   const doneHooks = findSucceededHooks(render, context);
-  return workIn(render).flatMap((target) => {
+  return workIn(render).flatMap((target): PossibleMigration | [] => {
     if (actionsOf(target).some(isVerification)) return [];
     const live = context.cached.find((each) => keyOf(each) === target.key);
+    const isNew = isRecent(live?.metadata.creationTimestamp);
     const isComplete =
-      live === undefined
-        ? context.recorded.get(target.key)?.completedSpec === jobSpecOf(target)
-        : isCompleteJob(live) && isRecent(live.metadata.creationTimestamp);
-    const hasSucceeded =
-      isComplete ||
-      doneHooks.has(target.key) ||
-      (isJob(target.ref) && actionsOf(target).some((each) => doneActions.includes(each)));
-    const isRunning = !hasSucceeded && (numberAt(live, "status", "ready") ?? 0) > 0;
+      context.recorded.get(target.key)?.completedSpec === jobSpecOf(target) || (isCompleteJob(live) && isNew);
+    const hasRunAsAction = isJob(target.ref) && actionsOf(target).some((each) => doneActions.includes(each));
     const name = context.secrets.mask(shortName(target.ref));
-    return hasSucceeded || isRunning ? { name, form: formOf(target, render), isRunning } : [];
+    // A Job from before the move has not seen the new ConfigMaps. Its own spec tells in any case, whatever the clocks say.
+    const form = formOf(target, isNew || doneHooks.has(target.key) ? render : undefined);
+    if (isComplete || doneHooks.has(target.key) || hasRunAsAction) return { name, form };
+    return numberAt(live, "status", "active") ? { name, form, activeJob: live } : [];
   });
 }
 
@@ -76,9 +75,9 @@ function findSucceededHooks({ hooks, order }: Render, { parent, revision }: Pass
   return new Set(done.map(({ target }) => target.key));
 }
 
-/** The forms of all Jobs and hooks in a render. */
+/** The forms of all Jobs and hooks in a render, with their ConfigMaps and without. */
 export function workFormsIn(render: Render): readonly string[] {
-  return workIn(render).map((each) => formOf(each, render));
+  return workIn(render).flatMap((each) => [formOf(each), formOf(each, render)]);
 }
 
 function workIn({ targets, hooks }: Render): readonly Target[] {
@@ -86,7 +85,7 @@ function workIn({ targets, hooks }: Render): readonly Target[] {
 }
 
 /** A hash of what a Job does. Its script may be in a ConfigMap, and neither its name nor its labels matter. */
-function formOf({ body }: Target, { targets, hooks }: Render): string {
+function formOf({ body }: Target, { targets = [], hooks = [] }: Partial<Render> = {}): string {
   const configMaps = [...targets, ...hooks].map((each) => each.body).filter(({ kind }) => kind === "ConfigMap");
   const used = findUses([...configMaps, body]).flatMap(({ before }) => [
     objectAt(before, "data"),

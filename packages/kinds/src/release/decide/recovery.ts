@@ -66,8 +66,8 @@ function staysDown(
   { settings, snapshot: { nowMs, informedMs = 0 } }: Release,
 ): boolean {
   const isBack = tree.every((each) => runsStable(each) || !each.instance.isActive);
-  if (!isBack || !tree.some(isDown) || informedMs > nowMs) return false;
-  const patienceMs = tree.some((each) => hasGivenUp(each, nowMs)) ? podPatienceMs : Infinity;
+  if ((isBack && !tree.some(isDown)) || informedMs > nowMs) return false;
+  const patienceMs = isBack && tree.some((each) => hasGivenUp(each, nowMs)) ? podPatienceMs : Infinity;
   return sinceMs + Math.min(patienceMs, settings.deadlineSeconds * 1000) <= nowMs;
 }
 

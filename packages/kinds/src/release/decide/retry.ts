@@ -15,8 +15,8 @@ export function retryReturnedTrees(release: Release, all: readonly Standing[]): 
   if (returns.size === 0 || !activeKinds.some(needsProof)) return undefined;
   const isOnItsWay = ({ tree }: Standing): boolean =>
     returns.get(tree)?.state === "returning" && tree.every(({ instance }) => instance.isActive || instance.isDeleted);
-  if (all.some(isOnItsWay)) return { do: "wait", for: "return" };
   const returned = all.filter(({ tree }) => returns.get(tree)?.hasReturned && !isSkippedBy(activeKinds, tree));
+  if (returned.some(isOnItsWay)) return { do: "wait", for: "return" };
   return (
     stopAtSameFailure(release, returned) ??
     awaitPostponedVerifications(release, returned) ??

@@ -6,8 +6,8 @@ import { isUnproven } from "../stored/revisions.ts";
 import { findBlamedMember } from "./blame.ts";
 import { findUndoneKinds } from "./halts.ts";
 import type { Release } from "./release.ts";
-import { type AwaitedApproval, approvalsAwaitedBy } from "./settings.ts";
-import { lags, lostRightsIn, type Member, membersWhere, type Tree } from "./trees.ts";
+import { type AwaitedApproval, approvalsAwaitedBy, returnsOnFailure } from "./settings.ts";
+import { hasMoved, lags, lostRightsIn, type Member, membersWhere, type Tree } from "./trees.ts";
 import type { MemberVerification } from "./verification-results.ts";
 
 export interface TreeTarget {
@@ -52,7 +52,7 @@ function mayReturnAtOnce(lagging: readonly Member[]): boolean {
 
 /** Any release may be the fix for a broken tree, unless the tree is only halfway through the turn of another. */
 function needsFix(tree: Tree, { snapshot, kinds }: Release): boolean {
-  if (findBlamedMember(tree) === undefined) return false;
+  if (findBlamedMember(tree) === undefined || findKindToReturnFrom(tree, kinds) !== undefined) return false;
   const other = snapshot.taken.get(tree);
   if (other === undefined || kinds.includes(other)) return true;
   return !tree.some((each) => lags(each) && (each.kind === other || other.state.turn?.target.includes(each.kind.name)));
@@ -113,13 +113,26 @@ export function findAction(tree: Tree): RunningAction | undefined {
 
 /** The kind of another release that the tree has to take first, because a tree takes one release at a time. */
 function findEarlier(tree: Tree, lagging: readonly Member[], { snapshot, kinds }: Release): Kind | undefined {
-  const moving = snapshot.taken.get(tree);
+  const moving = findKindToReturnFrom(tree, kinds) ?? snapshot.taken.get(tree);
   if (moving !== undefined && !kinds.includes(moving)) return moving;
   const comesFirst = (member: Member): boolean => {
     const outer = lagging.filter((each) => member.ancestors.includes(each));
     return outer.length > 0 ? innerGoesFirst(member, outer) : missedGoesFirst(member, lagging);
   };
   return tree.find((each) => !kinds.includes(each.kind) && lags(each) && comesFirst(each))?.kind;
+}
+
+/**
+ * The kind of another release from which a broken tree may yet return by itself. Without this wait, any release would take the tree
+ * as a possible fix, and thereby close its way back.
+ */
+function findKindToReturnFrom(tree: Tree, own: readonly Kind[]): Kind | undefined {
+  const blamed = findBlamedMember(tree);
+  if (blamed?.tree !== tree || own.includes(blamed.kind) || !returnsOnFailure(blamed)) return undefined;
+  const [{ kind }, [root]] = [blamed, tree];
+  const entry = kind.state.returns?.find((each) => each.kind === root.kind.name && each.key === root.instance.key);
+  const mayStop = isUnderWay(kind) && !isKindPaused(kind) && kind.state.undone === undefined;
+  return mayStop && hasMoved(blamed) && entry?.state !== "stays" ? kind : undefined;
 }
 
 /** Without this rule, new outer code would meet inner code that is older than what it was published for. */

@@ -9,7 +9,12 @@ import type { Release } from "./release.ts";
 import type { BehindStanding, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
 import { hasMoved, isDown, type Member } from "./trees.ts";
-import { isPassingResult, type MemberVerification, resultAfterMove } from "./verification-results.ts";
+import {
+  isPassingResult,
+  type MemberVerification,
+  resultAfterMove,
+  verificationNamed,
+} from "./verification-results.ts";
 import {
   begunRoundsOf,
   isRoundPassed,
@@ -110,6 +115,12 @@ function ranFor({ kinds }: Release, { before }: MemberVerification): boolean {
   return before?.target?.every((revision) => kinds.some(({ latest }) => latest === revision)) === true;
 }
 
+/** Whether a verification has failed before a move, and no instance has a pass of it from any release. */
+function hasOnlyFailed({ snapshot }: Release, { member, name, before }: MemberVerification): boolean {
+  const stored = snapshot.forest.membersOf(member.kind).map((each) => verificationNamed(each, name));
+  return before !== undefined && !stored.some((each) => isPassingResult(each.before) || isPassingResult(each.after));
+}
+
 /** A verification stops the release if it has passed before the move, or if it has passed nowhere. */
 export function stopAtFailedVerification(release: Release, all: Standings): Step | undefined {
   const broken = all
@@ -124,10 +135,14 @@ export function stopAtFailedVerification(release: Release, all: Standings): Step
   );
   if (failing.length === 0) return undefined;
   const verified = passedVerificationsIn(release, all);
+  // Without `hasOnlyFailed`, a broken verification that is published again would reach one more tree each time. It holds up no fix.
+  const isFixDue = all.some((each) => each.is === "behind" && each.target.isUrgent);
+  const hasToPass = (one: MemberVerification): boolean =>
+    ranFor(release, one) || (!isFixDue && hasOnlyFailed(release, one));
   for (const each of failing.filter(({ tree }) => !isExcused(tree))) {
     const member = each.members.find((member) => hasMoved(member) && needsProof(member.kind));
     const verification = verificationsThatAre("failed", each.round).find(
-      (one) => !verified.has(one.id) && ranFor(release, one),
+      (one) => !verified.has(one.id) && hasToPass(one),
     );
     if (member && verification)
       return { do: "stop", why: "verification", kind: member.kind, member, verification, trees: [each] };
@@ -209,7 +224,8 @@ export function verificationRequestsOfStep(
   // Without its request, an instance would forget that a run is postponed, and be asked again at once.
   const isRepeated = ({ verifications }: Round): boolean => verifications.some(({ postponed }) => postponed);
   const goesOn = step.do === "move" || (wait !== undefined && briefWaits.has(wait.for));
-  const begun = goesOn ? standings.flatMap(({ tree }) => begunRoundsOf(tree, release)) : [];
+  const running = goesOn ? standings : standings.filter(({ is }) => hasFailure && is === "updated");
+  const begun = running.flatMap(({ tree }) => begunRoundsOf(tree, release));
   const returned = [...release.returns].flatMap(([tree, entry]) => roundAfterReturn(tree, entry, release) ?? []);
   const rounds = [
     ...returned,

@@ -1,6 +1,6 @@
 /** What a definition says about the step of its release: its conditions, and the fields that commands and health checks read. */
 
-import { remedy } from "@slipway/objects/facts";
+import { joinSentences, remedy } from "@slipway/objects/facts";
 import type { RolloutGate } from "../../definition/definition-status.ts";
 import { definitionStatusOf, type RolloutReport } from "../../definition/definition-status.ts";
 import { listSome } from "../../definition/names.ts";
@@ -129,7 +129,7 @@ function describeOwnStop(
   const harmed = standings.filter((each) => isHarmed(each) && !returns.has(each.tree)).map(({ tree }) => tree[0]);
   const { text, command } = adviseOnStop(kind, state);
   const sentences = [
-    `${message.replace(/\.$/, "")} (${progress}).`,
+    joinSentences([message, `${progress}.`]),
     ...(harmed.length > 0 && harmed.length + returns.size > 1
       ? [`Affected: ${listSome(memberKeysOf(harmed), ", ", 50)}.`]
       : []),

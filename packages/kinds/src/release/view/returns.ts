@@ -17,21 +17,19 @@ export function describeTreeReturn(tree: Tree, { state, hindrance }: TreeReturn)
     case "recovered":
       return "has returned to the previous revision, and works again";
     case "unrecovered":
-      return `has returned to the previous revision, but still fails${remainingFailureIn(tree)}`;
+      return `has returned to the previous revision, but ${describeRemainder(tree).replace(/\.$/, "")}`;
     case "stays":
       return `stays on the new revision, because ${hindrance?.why.replace(/\.$/, "")}`;
   }
 }
 
-function remainingFailureIn(tree: Tree): string {
-  const [failed] = tree
-    .flatMap(({ instance }) => instance.verifications ?? [])
-    .flatMap(({ name, before, postponed }) => {
-      const why = postponed?.why ?? before?.failure;
-      return why === undefined ? [] : `${name}: ${why}`;
-    });
-  const cause = harmIn(tree)?.message ?? failed;
-  return cause === undefined ? "" : `: ${cause.replace(/\.$/, "")}`;
+function describeRemainder(tree: Tree): string {
+  const verifications = tree.flatMap(({ instance }) => instance.verifications ?? []);
+  const failed = verifications.find(({ before }) => before?.failure !== undefined);
+  const cause = harmIn(tree)?.message ?? (failed && `${failed.name}: ${failed.before?.failure}`);
+  if (cause !== undefined) return `still fails: ${cause}`;
+  const why = verifications.find(({ postponed }) => postponed)?.postponed?.why;
+  return `it is not known yet whether that has helped${why === undefined ? "" : `: ${why}`}`;
 }
 
 /** A sentence for each thing that has become of these trees. */

@@ -1,14 +1,13 @@
 /** A stopped release as a failure for people: what has happened, why, who is affected, and what to do. */
 
 import { byCodeUnit } from "@slipway/objects";
-import type { Failure, NextStep } from "@slipway/objects/facts";
-import { groupBy } from "@slipway/objects/facts";
+import { causesAndSteps, type Failure, groupBy, type NextStep } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import type { Harm } from "../../definition/release-record.ts";
 import type { TreeReturns } from "../decide/release.ts";
 import { harmIn } from "../decide/return-on-failure.ts";
 import type { ScheduledRelease } from "../decide/schedule.ts";
-import type { Tree } from "../decide/trees.ts";
+import { returnsOnFailure } from "../decide/settings.ts";
 import { isDown, memberKeysOf } from "../decide/trees.ts";
 import type { JudgedTree } from "../decide/verdict.ts";
 import { verificationsThatAre } from "../decide/verification-rounds.ts";
@@ -40,7 +39,7 @@ export function failureOfStop(
       ? `the new code of ${titleOfKind(lead)} is rejected`
       : `the release of ${titleOfKind(lead)} has stopped${place}`,
     reason: stop.reason,
-    causes: causes.length > 0 ? causes : [stop.message],
+    ...causesAndSteps(causes.length > 0 ? causes : [stop.message], stepsAfterStop(lead, harmed, release.returns)),
     affected: isRejected
       ? ["No instance has got the new code."]
       : [
@@ -50,7 +49,6 @@ export function failureOfStop(
             harmed.length > 0,
           ),
         ],
-    steps: stepsAfterStop(lead, harmed),
   };
 }
 
@@ -91,7 +89,8 @@ function describeHarm({ verification, message }: Harm): string {
 
 function describeHarmed(harmed: readonly JudgedTree[], returns: TreeReturns): readonly string[] {
   const left = harmed.filter(({ wayBack }) => wayBack === undefined).map(({ standing }) => standing.tree[0]);
-  const keeps = `${listMemberKeys(left)} ${left.length === 1 ? "keeps" : "keep"} the new revision until you act.`;
+  const end = left.some(({ tree }) => tree.some(returnsOnFailure)) ? "for now" : "until you act";
+  const keeps = `${listMemberKeys(left)} ${left.length === 1 ? "keeps" : "keep"} the new revision ${end}.`;
   return [...describeTreeReturns(returns), ...(left.length === 0 ? [] : [keeps])];
 }
 
@@ -114,7 +113,7 @@ function describeOthers(others: readonly JudgedTree[], hasHarmed: boolean): read
   ];
 }
 
-function stepsAfterStop(lead: Kind, harmed: readonly JudgedTree[]): readonly NextStep[] {
+function stepsAfterStop(lead: Kind, harmed: readonly JudgedTree[], returns: TreeReturns): readonly NextStep[] {
   const advice = adviseOnStop(lead);
   if (advice.command === resumeCommand(lead)) return [{ label: advice.text, text: advice.command }];
   const keepsCode = harmed.some(({ wayBack }) => wayBack?.state === "stays");
@@ -126,7 +125,7 @@ function stepsAfterStop(lead: Kind, harmed: readonly JudgedTree[]): readonly Nex
         : { label: "To go back", text: advice.command },
     );
   const [first] = harmed;
-  const isRetried = first === undefined || harmed.some(({ standing }) => isOwedRetry(lead, standing.tree));
+  const isRetried = first === undefined || harmed.some(({ standing }) => returns.get(standing.tree)?.hasReturned);
   steps.push({ label: isRetried ? "To try again" : "To go on anyway", text: resumeCommand(lead) });
   if (first === undefined) return steps;
   const skipped = harmed.flatMap(({ standing }) => standing.tree.find(({ kind }) => kind === lead) ?? []);
@@ -134,12 +133,4 @@ function stepsAfterStop(lead: Kind, harmed: readonly JudgedTree[]): readonly Nex
     steps.push({ label: `To go on without ${skipped.length === 1 ? "it" : "them"}`, text: skipCommand(lead, skipped) });
   const [{ kind, instance }] = first.standing.tree;
   return [...steps, { label: "To see more", text: nextCommand(titleOfKind(kind), instance.key, "") }];
-}
-
-function isOwedRetry({ state }: Kind, [root]: Tree): boolean {
-  return (
-    state.returns?.some(
-      ({ kind, key, hasReturned }) => hasReturned && kind === root.kind.name && key === root.instance.key,
-    ) === true
-  );
 }
