@@ -114,6 +114,9 @@ export class ReleaseRunner {
     const kinds = [...participants].map(([name, { definition, revisions, rollouts, refusal }]) => ({
       ...rollouts.factsOf(definition, revisions, !checks.get(name)?.isSurveyed),
       refusal,
+      hasNamesake: definitions.some(
+        ({ spec }) => spec.kind === definition.spec.kind && spec.group !== definition.spec.group,
+      ),
       isRecent: participants.size > 1 && this.#arrivals.isRecent(definition),
       check: checks.get(name)?.check,
     }));

@@ -23,6 +23,8 @@ export interface KindFacts {
    * accepted revision goes on. Any `other` reason halts that.
    */
   readonly refusal?: "early" | "field" | "other" | undefined;
+  /** Whether another definition has a kind of the same name. */
+  readonly hasNamesake?: boolean | undefined;
   /** Whether the revision has come within the last five seconds. */
   readonly isRecent?: boolean | undefined;
   /** The answer to the step `check`. */

@@ -15,6 +15,7 @@ import { nameOfDefinition, nests } from "../stored/links.ts";
 import type { ReleaseAdvice } from "./release-view.ts";
 import { describePostponedVerification, noProofMessage } from "./stops.ts";
 import {
+  argumentOfKind,
   describeAction,
   describeWindow,
   listMemberKeys,
@@ -43,7 +44,7 @@ export function gateOfStep(kind: Kind, scheduled: ScheduledRelease, isBusy: IsRe
     }
     case "retiring": {
       const name = titleOfKind(step.kind);
-      const message = `it goes out with the next revision of ${name}, once no instance sets the field which that removes. To see which do: slipway kinds status ${name}`;
+      const message = `it goes out with the next revision of ${name}, once no instance sets the field which that removes. To see which do: slipway kinds status ${argumentOfKind(step.kind)}`;
       const isBrief = release.snapshot.kinds.some(
         (each) => nests(each.definition, step.kind.definition) && isBusy(each),
       );
@@ -149,7 +150,7 @@ function gateOfTrees(
     }
     case "pause": {
       const name = titleOfKind(gate.kind);
-      const message = `the releases of ${name} are paused, and so are those of what it nests. To go on: ${remedy("Resume", name)}`;
+      const message = `the releases of ${name} are paused, and so are those of what it nests. To go on: ${remedy("Resume", argumentOfKind(gate.kind))}`;
       return { reason: "Paused", message, kind: gate.kind.name };
     }
     case "release":
@@ -193,7 +194,7 @@ export function splitGateMessage(message: string): { readonly fact: string; read
 }
 
 function gateBehind(kind: Kind, place: string, isBusy: IsReleaseBusy): RolloutGate {
-  const message = `waiting for the release of ${titleOfKind(kind)}${place}. To see why: slipway kinds status ${titleOfKind(kind)}`;
+  const message = `waiting for the release of ${titleOfKind(kind)}${place}. To see why: slipway kinds status ${argumentOfKind(kind)}`;
   return { reason: "Kind", message, kind: kind.name, isBrief: isBusy(kind) };
 }
 
@@ -208,7 +209,7 @@ export function awaitedApprovalsOf(standings: readonly Standing[]): readonly Awa
 export function approveArgumentsOf(kind: Kind, waiting: readonly Standing[]): string {
   const [declaring = kind, ...others] = new Set(awaitedApprovalsOf(waiting).map(({ by }) => by));
   const isWhole = kind.state.revisions.length > 1 || others.length > 0;
-  return isWhole ? `${titleOfKind(kind)} --release` : titleOfKind(declaring);
+  return isWhole ? `${argumentOfKind(kind)} --release` : argumentOfKind(declaring);
 }
 
 function adviseApproveNow(kind: Kind, { standings }: ScheduledRelease): string {

@@ -23,6 +23,7 @@ import {
 import { describeTreeReturns } from "./returns.ts";
 import { describeHalted, describeOutage, describeStop, hiddenCauseOf } from "./stops.ts";
 import {
+  argumentOfKind,
   commandArgumentsOfKind,
   listMemberKeys,
   resumeCommand,
@@ -153,7 +154,7 @@ function describeHalt(
   const advice =
     state === "withdrawn"
       ? `To go on without it: ${resumeCommand(kind)}. To give up: ${remedy("Undo", commandArgumentsOfKind(kind))}`
-      : `To see why: slipway kinds status ${titleOfKind(by)}`;
+      : `To see why: slipway kinds status ${argumentOfKind(by)}`;
   return stalled(
     "RolloutStopped",
     `${describeHalted(kind, by, state, state === "stopped" ? cause : undefined)}. ${advice}`,

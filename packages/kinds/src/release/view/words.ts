@@ -16,6 +16,11 @@ export function titleOfKind({ definition }: Kind): string {
   return definition.spec.kind;
 }
 
+/** How a command names a kind: with its group only where another kind has the same name. */
+export function argumentOfKind(kind: Kind): string {
+  return kind.hasNamesake ? kind.name : titleOfKind(kind);
+}
+
 export function stageTitleOf({ namespaceSelector = "all other namespaces" }: RolloutStage, index: number): string {
   return `stage ${index + 1} (${namespaceSelector})`;
 }
@@ -46,7 +51,7 @@ export function commandArgumentsOf(
 }
 
 export function commandArgumentsOfKind(kind: Kind): string {
-  return commandArgumentsOf(titleOfKind(kind), { release: kind.state });
+  return commandArgumentsOf(argumentOfKind(kind), { release: kind.state });
 }
 
 export function resumeCommand(kind: Kind): string {
