@@ -45,6 +45,11 @@ export class Visitor {
     return within.getByText(text).filter({ visible: true }).first().waitFor();
   }
 
+  /** How often the visible text of the page matches a global pattern. */
+  async timesShown(pattern: RegExp): Promise<number> {
+    return [...(await this.page.getByRole("main").allInnerTexts()).join().matchAll(pattern)].length;
+  }
+
   /** Waits until the page of an instance shows the state. */
   seeState(state: string): Promise<void> {
     return this.see(state, this.page.locator(".heading-title"));

@@ -4,18 +4,21 @@ import { expect, test } from "vitest";
 import { patience, useBrowser, type Visitor } from "./browser.ts";
 import { slipway } from "./commands.ts";
 import { useDev } from "./dev-site.ts";
+import { failureCases } from "./failures.ts";
 
 const dev = useDev("--no-definitions");
 const open = useBrowser();
 const name = "notes.acme.example";
 const rbac = "rbac.authorization.k8s.io";
 
+failureCases(dev, open);
+
 async function act(user: Visitor, action: string): Promise<void> {
   await user.button(action).click();
-  await user.button(`${action} rollout`).click();
+  await user.button(`${action} release`).click();
 }
 
-test("a rollout is shown by stage, and those who have the right approve, pause, resume and undo it", async () => {
+test("a release is shown by stage, and those who have the right approve, pause, resume and undo it", async () => {
   const { site } = dev;
   const publish = (text: string) =>
     site.send("PATCH", `/apis/kinds.slipway/v1alpha1/kinddefinitions/${name}`, { spec: { config: { text } } });
@@ -51,7 +54,7 @@ test("a rollout is shown by stage, and those who have the right approve, pause, 
   const approver = await open(await site.linkFor(await site.signIn("default", "approver")));
   await approver.goTo(`default/platform/${name}`);
   await approver.seeState("Needs approval");
-  await approver.see("0 of 1 tree updated", approver.page.locator("[aria-current=step]"));
+  await approver.see("0 of 1 instance updated", approver.page.locator("[aria-current=step]"));
   await approver.link("internal/note").waitFor();
   await approver.look("stages");
   await act(approver, "Pause");
@@ -62,7 +65,7 @@ test("a rollout is shown by stage, and those who have the right approve, pause, 
   await approver.button("Approve").click();
   await publish("3");
   await expect.poll(() => textIn("internal"), patience).toBe("3");
-  await approver.button("Approve rollout").click();
+  await approver.button("Approve release").click();
   await approver.see("The release has changed meanwhile");
   await approver.look("approval");
   expect(await textIn("paying")).toBe("1");
@@ -105,24 +108,29 @@ test("a release of nested kinds is one page, which names the cause, the tenants 
     await admin.goTo(`default/platform/${plural}.acme.example`);
     await admin.seeState("Stopped");
     await admin.heading("Shop, Server").waitFor();
-    await admin.see(/^default\/shop-10: CrashLoopBackOff: /, cause);
+    await admin.see(/has stopped at default\/shop-10$/, cause);
     await admin.see(/^slipway kinds undo \w+ --release$/, cause);
-    expect(await rows.nth(1).textContent()).toMatch(/default\/shop-10.*FailedCrashLoopBackOff/s);
+    expect(await rows.nth(1).textContent()).toMatch(/default\/shop-10.*Failed/s);
   }
   await admin.look("release-stopped");
+  await admin.see("CrashLoopBackOff", cause);
+  expect(await admin.timesShown(/CrashLoopBackOff/g)).toBe(1);
+  expect(await admin.timesShown(/\b(?:trees?|rollout|standing)\b/gi)).toBe(0);
+  await admin.page.getByRole("img", { name: "1 failed" }).waitFor();
+  expect(await admin.page.locator(".forecast .mark").count()).toBe(11);
   expect(await admin.link("default/shop-21").count()).toBe(0);
   await admin.page.getByRole("searchbox").fill("shop-21");
   await admin.link("default/shop-21").waitFor();
   await admin.page.getByRole("searchbox").fill("");
 
   await admin.button("Undo").click();
-  await admin.see("This moves 1 tree: default/shop-10.");
+  await admin.see("This moves 1 instance: default/shop-10.");
   await admin.look("release-undo");
-  await admin.button("Undo rollout").click();
+  await admin.button("Undo release").click();
   await admin.seeState("Undone");
   await admin.button("Stable 12").waitFor();
   await admin.see(/admin/, admin.page.getByRole("row", { name: /undone/ }));
   await admin.look("release-undone");
   await admin.button("Resume").click();
-  await admin.see(/rolled out again.*CrashLoopBackOff/);
+  await admin.see(/released again.*CrashLoopBackOff/);
 });

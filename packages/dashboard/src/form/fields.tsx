@@ -15,6 +15,7 @@ import {
   YamlField,
 } from "./inputs.tsx";
 import { idOf } from "./problems.ts";
+import { describeRange } from "./range.ts";
 import { blankValue, controlFor, isImmutable, memberSchema, orderedMembers, withDefaults } from "./schema.ts";
 import { labelOf } from "./wording.ts";
 
@@ -122,7 +123,8 @@ export function Members(props: FieldProps): VNode {
 function Section(props: FieldProps & { readonly count?: number; readonly children: ComponentChildren }): VNode {
   const { form, path, label, schema, isRequired, count = 0, children } = props;
   const id = idOf(path);
-  const hasProblem = form.problems.some(({ at }) => `${at}/`.startsWith(`${id}/`));
+  const range = describeRange(schema, props.value);
+  const hasProblem = range?.isOutside || form.problems.some(({ at }) => `${at}/`.startsWith(`${id}/`));
   const [isOpen, setOpen] = useState(isRequired && schema.default === undefined);
   useEffect(() => {
     if (hasProblem) setOpen(true);
@@ -136,7 +138,7 @@ function Section(props: FieldProps & { readonly count?: number; readonly childre
           <Description text={schema.description} />
         </span>
       </summary>
-      <Messages messages={messagesAt(form.problems, id)} />
+      <Messages messages={messagesAt(form.problems, id)} range={range} />
       {children}
     </details>
   );

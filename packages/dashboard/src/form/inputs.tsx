@@ -4,6 +4,7 @@ import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { FieldProps } from "./field.ts";
 import { idOf, type Problem } from "./problems.ts";
+import { describeRange, type RangeNote } from "./range.ts";
 import { type Choice, readOption } from "./requests.ts";
 import { useText } from "./use-text.ts";
 import { fromYaml, toYaml } from "./yaml-text.ts";
@@ -13,6 +14,7 @@ interface LabelledProps {
   readonly label: string;
   readonly description: string | undefined;
   readonly problems: readonly string[];
+  readonly range?: RangeNote | undefined;
   readonly isRequired: boolean;
   readonly isLocked: boolean;
   readonly class?: string | undefined;
@@ -23,7 +25,11 @@ export function messagesAt(problems: readonly Problem[], id: string): string[] {
   return problems.filter(({ at }) => at === id).map(({ message }) => message);
 }
 
-export function Messages({ messages }: { readonly messages: readonly string[] }): VNode {
+/** A field's problems and its range. Once the server has refused the value, the range is only a hint, so that the fault is said once. */
+export function Messages({
+  messages,
+  range,
+}: { readonly messages: readonly string[] } & Pick<LabelledProps, "range">): VNode {
   return (
     <>
       {messages.map((message) => (
@@ -31,6 +37,7 @@ export function Messages({ messages }: { readonly messages: readonly string[] })
           {message}
         </p>
       ))}
+      {range && <p class={range.isOutside && messages.length === 0 ? "field-problem" : "field-hint"}>{range.text}</p>}
     </>
   );
 }
@@ -65,14 +72,14 @@ function Hint({ text }: { readonly text: string }): VNode {
 
 /** A control with its label above it, and its problems and description below. */
 export function Labelled(props: LabelledProps): VNode {
-  const { id, label, description, problems, isRequired, isLocked, children } = props;
+  const { id, label, description, problems, range, isRequired, isLocked, children } = props;
   return (
     <div class={`field ${props.class ?? ""}`}>
       <label for={id}>{label}</label>
       {(isLocked || isRequired) && <span class="field-tag">{isLocked ? "cannot be changed" : "required"}</span>}
       {children}
       <div class="field-notes" id={`${id}:notes`}>
-        <Messages messages={problems} />
+        <Messages messages={problems} range={range} />
         {description && <Hint text={description} />}
       </div>
     </div>
@@ -80,18 +87,19 @@ export function Labelled(props: LabelledProps): VNode {
 }
 
 /** The props of a field's frame, and of the control inside. */
-function partsOf({ form, path, label, schema, isRequired, isLocked }: FieldProps, ownProblem?: string) {
+function partsOf({ form, path, label, schema, value, isRequired, isLocked }: FieldProps, ownProblem?: string) {
   const id = idOf(path);
   const problems = [...(ownProblem === undefined ? [] : [ownProblem]), ...messagesAt(form.problems, id)];
   const { description } = schema;
+  const range = describeRange(schema, value);
   const needsValue = isRequired && schema.default === undefined;
   return {
-    frame: { id, label, description, problems, isLocked, isRequired: needsValue },
+    frame: { id, label, description, problems, range, isLocked, isRequired: needsValue },
     control: {
       id,
       disabled: isLocked,
       "aria-required": needsValue,
-      "aria-invalid": problems.length > 0,
+      "aria-invalid": problems.length > 0 || range?.isOutside === true,
       "aria-describedby": `${id}:notes`,
     },
   };

@@ -1,10 +1,13 @@
 import { useState } from "preact/hooks";
-import { Age, Badge } from "../shell/parts.tsx";
+import { Age, Badge, Folded } from "../shell/parts.tsx";
 import type { Description } from "./description.ts";
 
 const recentEvents = 6;
 
-export function Events({ events }: Pick<Description, "events">) {
+/** @param said the messages of the failure that the page shows already */
+export function Events({ events, said = [] }: Pick<Description, "events"> & { said?: readonly string[] }) {
+  const isRepeat = (message: string): boolean =>
+    message !== "" && said.some((each) => each !== "" && (each.includes(message) || message.includes(each)));
   const [isOpen, setOpen] = useState(false);
   return (
     <>
@@ -23,7 +26,7 @@ export function Events({ events }: Pick<Description, "events">) {
                   {count > 1 && `${count}× · `}
                   <Age time={time} />
                 </span>
-                <p>{message}</p>
+                {isRepeat(message) ? <Folded text={message} /> : <p>{message}</p>}
               </li>
             ),
           )}

@@ -12,13 +12,15 @@ const loadPanel = () => import("../details/details-panel.tsx");
 interface GraphProps {
   tree: Tree;
   kinds: readonly Kind[];
+  /** The message that the page leads with, which no node repeats. */
+  said: string | undefined;
   /** The node whose panel is open. */
   opened: Tree | undefined;
   onOpen(node: Tree | undefined): void;
 }
 
 /** Nested lists, which CSS draws as a graph. The panel that a node opens is loaded when it is first needed. */
-export function Graph({ tree, kinds, opened, onOpen }: GraphProps) {
+export function Graph({ tree, kinds, said, opened, onOpen }: GraphProps) {
   const [panel, setPanel] = useState<typeof import("../details/details-panel.tsx") | Error>();
   useEffect(() => void (opened && loadPanel().then(setPanel, setPanel)), [opened]);
   const nodes = flatten(tree);
@@ -27,7 +29,7 @@ export function Graph({ tree, kinds, opened, onOpen }: GraphProps) {
   return (
     <>
       <ul class="graph" aria-label="The instance and its children">
-        <Branch node={tree} onOpen={onOpen} />
+        <Branch node={tree} said={said} onOpen={onOpen} />
       </ul>
       {panel instanceof Error ? (
         <p class="notice error" role="alert">
@@ -48,7 +50,7 @@ export function Graph({ tree, kinds, opened, onOpen }: GraphProps) {
   );
 }
 
-function Branch({ node, onOpen }: { node: Tree; onOpen(node: Tree): void }) {
+function Branch({ node, said, onOpen }: { node: Tree } & Pick<GraphProps, "said" | "onOpen">) {
   const [isOpen, setOpen] = useState(false);
   const { children, state, message, name } = node;
   const shown =
@@ -72,6 +74,7 @@ function Branch({ node, onOpen }: { node: Tree; onOpen(node: Tree): void }) {
         {node.isKept && <span class="node-kept">Survives deletion</span>}
         {state !== "ready" &&
           state !== "unknown" &&
+          message !== said &&
           children.every((child) => child.state === "ready" || child.state === "unknown") && (
             <span class="node-message">{message}</span>
           )}
@@ -79,7 +82,7 @@ function Branch({ node, onOpen }: { node: Tree; onOpen(node: Tree): void }) {
       {children.length > 0 && (
         <ul>
           {shown.map((child) => (
-            <Branch key={identityOf(child)} node={child} onOpen={onOpen} />
+            <Branch key={identityOf(child)} node={child} said={said} onOpen={onOpen} />
           ))}
           {shown.length < children.length && (
             <li>

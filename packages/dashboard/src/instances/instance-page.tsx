@@ -1,11 +1,13 @@
-import { type Condition, type JsonObject, objectAt, objectsAt } from "@slipway/objects";
+import { type Condition, conditionOf, type JsonObject, objectAt, objectsAt, textAt } from "@slipway/objects";
+import { causesAndSteps } from "@slipway/objects/facts";
 import { useEffect, useState } from "preact/hooks";
 import { ApiError, request } from "../api.ts";
 import { idOf, isApplication, type Kind, keyOf, type Scope } from "../catalog/kind.ts";
 import { KindIcon } from "../catalog/kind-icon.tsx";
 import { shownSpec } from "../form/former-names.ts";
 import { NamedSecrets } from "../secrets/named-secrets.tsx";
-import { Age, Badge, counted, Empty, Failure, Heading, Pending, Section } from "../shell/parts.tsx";
+import { NextSteps } from "../shell/next-steps.tsx";
+import { Age, Badge, counted, Empty, Failure, Folded, Heading, Pending, Section } from "../shell/parts.tsx";
 import { goTo, linkTo } from "../shell/route.ts";
 import { useLoaded } from "../shell/use-loaded.ts";
 import { Actions } from "./actions.tsx";
@@ -71,6 +73,8 @@ export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; nam
   const cause = causes.find(({ state }) => state === "failed") ?? causes[0];
   const causingNode = cause && flatten(tree).find((node) => identityOf(node) === identityOf(cause));
   const state = tree.state === "terminating" ? tree.state : cause?.state === "failed" ? "failed" : tree.state;
+  const message = cause?.message ?? "";
+  const told = causesAndSteps([value.holdups.length > 0 ? message.replace(retryCommand, "") : message]);
   const isActive = state !== "terminating";
   return (
     <>
@@ -120,18 +124,19 @@ export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; nam
       <Failure error={error ?? refusal} />
       <div role="status" aria-label="Cause">
         {cause && (
-          <p class={`notice cause ${state === "failed" ? "error" : "warning"}`}>
+          <div class={`notice cause ${state === "failed" ? "error" : "warning"}`}>
             <strong>
               {cause.kind} {cause.name}:
             </strong>{" "}
-            {value.holdups.length > 0 ? cause.message.replace(retryCommand, "") : cause.message}
+            {told.causes}
             {causes.length > 1 && ` (and ${counted(causes.length - 1, "other object")})`}{" "}
             {causingNode && (
               <button type="button" class="button small" aria-haspopup="dialog" onClick={() => setOpened(causingNode)}>
                 Details
               </button>
             )}
-          </p>
+            <NextSteps steps={told.steps} />
+          </div>
         )}
       </div>
       {value.holdups.map((holdup) => (
@@ -150,12 +155,15 @@ export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; nam
       {isProtected && <ProtectionGap object={object} />}
       <Terminations terminations={value.terminations} />
       <Section title="Objects">
-        <Graph tree={tree} kinds={kinds} opened={opened} onOpen={setOpened} />
+        <Graph tree={tree} kinds={kinds} said={causingNode?.message} opened={opened} onOpen={setOpened} />
       </Section>
       <div class="columns">
-        <Status status={objectAt(object, "status")} lacksChild={causes.some((each) => each.state === "missing")} />
+        <Status status={objectAt(object, "status")} causes={causes} />
         <Section title="Events">
-          <Events events={events} />
+          <Events
+            events={events}
+            said={cause ? [...told.causes, textAt(conditionOf(object, "Ready"), "message")] : []}
+          />
         </Section>
       </div>
       {isDeleting && (
@@ -171,7 +179,10 @@ export function InstancePage({ kind, name, ...scope }: Scope & { kind: Kind; nam
   );
 }
 
-function Status({ status, lacksChild }: { status: JsonObject; lacksChild: boolean }) {
+function Status({ status, causes }: { status: JsonObject } & Pick<Description, "causes">) {
+  const lacksChild = causes.some(({ state }) => state === "missing");
+  const isRepeat = (text: string): boolean =>
+    causes.some(({ state, message }) => state === "failed" || message.includes(text));
   const facts = Object.entries(status).filter(
     ([key, fact]) => typeof fact !== "object" && fact !== "" && key !== "observedGeneration",
   );
@@ -186,7 +197,11 @@ function Status({ status, lacksChild }: { status: JsonObject; lacksChild: boolea
           <div key={type}>
             <dt>{type}</dt>
             <dd>
-              <span>{message || reason}</span>
+              {message && holds !== "True" && isRepeat(message) ? (
+                <Folded summary={reason || undefined} text={message} />
+              ) : (
+                <span>{message || reason}</span>
+              )}
               <Badge state={holds === "True" ? "ready" : "waiting"}>{holds}</Badge>
             </dd>
           </div>

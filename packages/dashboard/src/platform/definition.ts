@@ -15,7 +15,7 @@ const gateLabels: Readonly<Record<string, string>> = {
   Window: "Waits for a window",
   Action: "Waits for an action",
   Paused: "Paused",
-  Proof: "Unproven",
+  Proof: "Waits for an instance to pass",
 };
 
 const phases: Readonly<Record<ReleaseView["phase"], Omit<Health, "message">>> = {

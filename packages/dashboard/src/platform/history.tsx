@@ -1,6 +1,6 @@
 import { describeActor, type HistoryRow } from "@slipway/kinds/release";
 import { useState } from "preact/hooks";
-import { Section } from "../shell/parts.tsx";
+import { Folded, Section } from "../shell/parts.tsx";
 
 const firstRows = 20;
 const timeFormat = {
@@ -13,8 +13,8 @@ const timeFormat = {
   timeZoneName: "short",
 } as const;
 
-/** What has happened to the linked kinds, the newest first. */
-export function History({ rows }: { rows: readonly HistoryRow[] }) {
+/** What has happened to the linked kinds, the newest first. `foldsFailures` is for a page that leads with one. */
+export function History({ rows, foldsFailures }: { rows: readonly HistoryRow[]; foldsFailures: boolean }) {
   const [limit, setLimit] = useState(firstRows);
   if (rows.length === 0) return null;
   return (
@@ -43,12 +43,17 @@ export function History({ rows }: { rows: readonly HistoryRow[] }) {
                 </td>
                 <td class="text">
                   {row.parts.map(({ revisions, message }) => (
-                    <p key={message}>
+                    <div key={message}>
                       <code>{revisions.join(", ")}</code>
                       {row.commit && ` from commit ${row.commit.slice(0, 8)}`}
                       {row.isClean === false && <strong>, with uncommitted changes</strong>}
-                      {message && `: ${message}`}
-                    </p>
+                      {message &&
+                        (foldsFailures && ["stopped", "returned"].includes(row.event) ? (
+                          <Folded text={message} />
+                        ) : (
+                          `: ${message}`
+                        ))}
+                    </div>
                   ))}
                 </td>
               </tr>

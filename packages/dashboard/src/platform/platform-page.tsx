@@ -21,7 +21,7 @@ export function PlatformPage({ namespace }: { namespace: string }) {
   );
   return (
     <>
-      <Heading title="Platform" summary="The definitions behind the catalog, and their rollouts." />
+      <Heading title="Platform" summary="The definitions behind the catalog, and their releases." />
       {value === undefined ? <Pending error={error} /> : <Failure error={error} />}
       {value?.flat().length === 0 && (
         <Empty title="No definitions">
@@ -35,7 +35,7 @@ export function PlatformPage({ namespace }: { namespace: string }) {
           ) : (
             <strong>{definition.metadata.name}</strong>
           )}
-          : {kindPhaseOf(definition) === "Withdrawn" ? "its latest revision was undone." : healthOf(definition).message}
+          : {describeTrouble(definition)}
         </p>
       ))}
       {kinds.length > 0 && (
@@ -91,5 +91,16 @@ export function PlatformPage({ namespace }: { namespace: string }) {
         </Section>
       )}
     </>
+  );
+}
+
+/** The page of a stopped release has the commands, so this gives only the cause. */
+function describeTrouble(definition: KubernetesObject): string {
+  const phase = kindPhaseOf(definition);
+  if (phase === "Withdrawn") return "its latest revision was undone.";
+  if (phase !== "Stopped") return healthOf(definition).message;
+  const { stopped, waitsFor } = definitionStatusOf(definition).rollout ?? {};
+  return (
+    stopped?.message ?? (waitsFor ? `its release has stopped because of ${waitsFor}.` : healthOf(definition).message)
   );
 }

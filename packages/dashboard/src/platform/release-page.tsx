@@ -1,6 +1,8 @@
 import type { ReleaseReading, ReleaseView, RevisionState } from "@slipway/kinds/release";
+import type { Termination } from "@slipway/objects/internal";
 import { request } from "../api.ts";
 import { FailureGroups } from "../instances/failures.tsx";
+import { Terminations } from "../instances/terminations.tsx";
 import { Badge, Failure, Heading, Pending, Section, type State } from "../shell/parts.tsx";
 import { linkTo } from "../shell/route.ts";
 import { useLoaded } from "../shell/use-loaded.ts";
@@ -8,7 +10,11 @@ import { healthOfPhase } from "./definition.ts";
 import { History } from "./history.tsx";
 import { RolloutActions } from "./rollout-actions.tsx";
 import { Stages } from "./stages.tsx";
+import { StopNotice } from "./stop-notice.tsx";
 import { Trees } from "./trees.tsx";
+
+/** The answer of `/slipway/release`. */
+type ExplainedRelease = ReleaseReading & { readonly terminations: readonly Termination[] };
 
 /** @param name the definition of any kind of the release */
 export function ReleasePage({ namespace, name }: { namespace: string; name: string }) {
@@ -19,7 +25,7 @@ export function ReleasePage({ namespace, name }: { namespace: string; name: stri
   } = useLoaded(
     name,
     async (signal) =>
-      (await request<ReleaseReading>("GET", `/slipway/release?${new URLSearchParams({ name })}`, { signal })).body,
+      (await request<ExplainedRelease>("GET", `/slipway/release?${new URLSearchParams({ name })}`, { signal })).body,
     // Each answer lists all instances, so a large platform is asked less often.
     ({ view }) => 2000 + 5 * view.trees.length,
   );
@@ -32,7 +38,7 @@ export function ReleasePage({ namespace, name }: { namespace: string; name: stri
       </>
     );
   }
-  const release = reading.view;
+  const release = withoutRepeats(reading.view);
   const { state, label } = healthOfPhase(release.phase, release.gate);
   return (
     <>
@@ -47,17 +53,28 @@ export function ReleasePage({ namespace, name }: { namespace: string; name: stri
       <Failure error={error} />
       <Notices reading={reading} state={state} namespace={namespace} />
       <Stages release={release} />
+      <Terminations terminations={reading.terminations} />
       <Trees trees={release.trees} namespace={namespace} />
       <FailureGroups groups={release.failures} namespace={namespace} showsCommands />
       <Revisions revisions={release.revisions} />
-      <History rows={release.history} />
+      <History rows={release.history} foldsFailures={release.failure !== undefined} />
     </>
   );
 }
 
+/** Leaves out what the notice of a stop says already. Rejected code has harmed nobody, so its notice covers no instance. */
+function withoutRepeats(view: ReleaseView): ReleaseView {
+  if (view.failure === undefined || view.failure.reason === "RevisionRejected") return view;
+  return {
+    ...view,
+    trees: view.trees.map((tree) => (tree.standing === "failed" ? { ...tree, message: "" } : tree)),
+    failures: view.failures.filter(({ isHarm }) => !isHarm),
+  };
+}
+
 function summaryOf({ kinds }: ReleaseView, name: string): string {
   if (kinds.every(({ definition }) => definition !== name))
-    return `This release of nested kinds reaches the trees of ${name}.`;
+    return `This release of nested kinds reaches the instances of ${name}.`;
   return kinds.length > 1 ? "These kinds went out together, as one release." : name;
 }
 
@@ -70,10 +87,11 @@ function Notices({
   state: State;
   namespace: string;
 }) {
-  const { message, next, others, isPaused, gate } = view;
+  const { failure, message, next, others, isPaused, gate } = view;
   return (
     <>
-      {message !== "" && (
+      {failure && <StopNotice failure={failure} />}
+      {!failure && message !== "" && (
         <div class={`notice cause ${state === "failed" ? "error" : "warning"}`} role="status" aria-label="Cause">
           <p>{message}</p>
           {next && (
@@ -86,7 +104,7 @@ function Notices({
         </div>
       )}
       {isPaused && gate !== "Paused" && (
-        <p class="notice warning">This is paused, so no wave begins until somebody resumes the rollout.</p>
+        <p class="notice warning">This is paused, so no wave begins until somebody resumes the release.</p>
       )}
       {others.map(({ kind, definition, phase }) => (
         <p key={definition} class="notice warning">
@@ -109,7 +127,7 @@ const revisionBadges: Readonly<Record<RevisionState, readonly [State, string]>> 
   withdrawn: ["failed", "Withdrawn"],
   stable: ["ready", "Stable"],
   superseded: ["unknown", "Superseded"],
-  abandoned: ["unknown", "Abandoned"],
+  abandoned: ["unknown", "Replaced early"],
 };
 
 function Revisions({ revisions }: Pick<ReleaseView, "revisions">) {

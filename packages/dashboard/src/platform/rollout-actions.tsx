@@ -43,19 +43,23 @@ function ActionButton({ action, name, isWithdrawn, onClick }: OfferedAction & { 
   ) : null;
 }
 
-function effectOf({ action, seen, isWithdrawn, view: { message, gate, undo, history } }: Choice): string {
+function effectOf({ action, seen, isWithdrawn, view: { message, gate, undo, history, trees } }: Choice): string {
   switch (action) {
     case "approve":
-      return `The trees of stage ${seen.stage} take the release in waves.`;
+      return `The instances of stage ${seen.stage} take the release in waves.`;
     case "pause":
-      return "The present wave finishes, and no further wave begins until somebody resumes the rollout.";
+      return "The present wave finishes, and no further wave begins until somebody resumes the release.";
     case "resume":
       if (isWithdrawn)
-        return `The withdrawn code is rolled out again, from its first stage.${describeEarlierStop(history, seen.revision)}`;
-      if (seen.reason !== "") return `The release goes on to other trees, although it has failed: ${message}`;
-      return gate === "Proof" ? "The release goes on, although no tree has proved it." : "The release goes on.";
+        return `The withdrawn code is released again, from its first stage.${describeEarlierStop(history, seen.revision)}`;
+      if (seen.reason !== "" && trees.some(({ harm }) => harm !== undefined))
+        return "The instances that have returned try the same code again, and the others follow once those have passed.";
+      if (seen.reason !== "") return `The release goes on to other instances, although it has failed: ${message}`;
+      return gate === "Proof"
+        ? "The release goes on, although no instance has passed with it."
+        : "The release goes on.";
     case "undo":
-      return `The release is withdrawn. Its trees return to ${undo.restored.join(", ")} at once, also outside their maintenance windows.`;
+      return `The release is withdrawn. Its instances return to ${undo.restored.join(", ")} at once, also outside their maintenance windows.`;
   }
 }
 
@@ -73,8 +77,8 @@ function UndoDetails({ view: { undo, others }, unreadable }: ReleaseReading) {
     <>
       <p>
         {undo.trees.length === 0
-          ? "No tree that you can see runs it."
-          : `This moves ${counted(undo.trees.length, "tree")}: ${listFirst(undo.trees, treesNamed)}.`}
+          ? "No instance that you can see runs it."
+          : `This moves ${counted(undo.trees.length, "instance")}: ${listFirst(undo.trees, treesNamed)}.`}
         {unreadable.length > 0 && ` It may also move instances of ${unreadable.join(", ")}, which you may not list.`}
       </p>
       {stopped.length > 0 && (
@@ -105,7 +109,7 @@ function ActionDialog({ onClose, ...choice }: Choice & { onClose(): void }) {
     <dialog ref={dialog} class="card" aria-labelledby="action-title" onClose={onClose}>
       <form onSubmit={submit}>
         <h2 id="action-title">
-          {labels[action]} the rollout of {view.kinds.map(({ kind }) => kind).join(", ")}?
+          {labels[action]} the release of {view.kinds.map(({ kind }) => kind).join(", ")}?
         </h2>
         <p>{effectOf(choice)}</p>
         {action === "undo" && <UndoDetails {...choice} />}
@@ -115,7 +119,7 @@ function ActionDialog({ onClose, ...choice }: Choice & { onClose(): void }) {
             Cancel
           </button>
           <button type="submit" class={`button ${action === "undo" ? "destructive" : "primary"}`} disabled={isBusy}>
-            {labels[action]} rollout
+            {labels[action]} release
           </button>
         </div>
       </form>

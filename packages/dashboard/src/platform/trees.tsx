@@ -1,20 +1,8 @@
-import { type TreeRow, treeVerdicts } from "@slipway/kinds/release";
+import type { TreeRow } from "@slipway/kinds/release";
 import { useState } from "preact/hooks";
 import { linkToKey } from "../instances/failures.tsx";
-import { Badge, Chip, counted, Search, Section, type State } from "../shell/parts.tsx";
-
-type Standing = TreeRow["standing"];
-
-const badges: Readonly<Record<Standing, readonly [State, string]>> = {
-  failed: ["failed", "Failed"],
-  down: ["failed", "Down"],
-  returning: ["waiting", "Returning"],
-  moving: ["waiting", "Moving"],
-  behind: ["unknown", "Behind"],
-  "left out": ["unknown", "Left out"],
-  updated: ["ready", "Updated"],
-  stable: ["ready", "Stable"],
-};
+import { Badge, Chip, counted, Search, Section } from "../shell/parts.tsx";
+import { countStandings, type Standing, standings } from "./standings.ts";
 
 const pageSize = 10;
 
@@ -23,9 +11,7 @@ export function Trees({ trees, namespace }: { trees: readonly TreeRow[]; namespa
   const [chosen, setChosen] = useState<Standing>();
   const [search, setSearch] = useState("");
   const [limit, setLimit] = useState(pageSize);
-  const counts = treeVerdicts
-    .map((word) => [word, trees.filter(({ standing }) => standing === word).length] as const)
-    .filter(([word, count]) => count > 0 || word === chosen);
+  const counts = countStandings(trees, chosen);
   const matching = trees.filter(
     ({ standing, key }) => standing === (chosen ?? standing) && key.includes(search.trim()),
   );
@@ -34,12 +20,12 @@ export function Trees({ trees, namespace }: { trees: readonly TreeRow[]; namespa
   const hasMessages = trees.some(({ message }) => message !== "");
   if (trees.length === 0)
     return (
-      <Section title="Trees">
+      <Section title="Instances">
         <p class="muted">There are no instances.</p>
       </Section>
     );
   return (
-    <Section title="Trees">
+    <Section title="Instances">
       <div class="toolbar">
         {trees.length > pageSize && <Search label="Search by namespace or name" value={search} onInput={setSearch} />}
         <Chip isOn={chosen === undefined} onClick={() => setChosen(undefined)}>
@@ -47,15 +33,15 @@ export function Trees({ trees, namespace }: { trees: readonly TreeRow[]; namespa
         </Chip>
         {counts.map(([word, count]) => (
           <Chip key={word} isOn={chosen === word} onClick={() => setChosen(word)}>
-            {badges[word][1]} {count}
+            {standings[word].label} {count}
           </Chip>
         ))}
       </div>
       <table class="plain stacked">
         <thead>
           <tr>
-            <th>Tree</th>
-            <th>Standing</th>
+            <th>Instance</th>
+            <th>State</th>
             {hasStages && <th>Stage</th>}
             {hasVerifications && <th>Verification</th>}
             {hasMessages && <th>Why</th>}
@@ -69,7 +55,7 @@ export function Trees({ trees, namespace }: { trees: readonly TreeRow[]; namespa
                 <span class="muted">{tree.kind}</span>
               </td>
               <td>
-                <Badge state={badges[tree.standing][0]}>{badges[tree.standing][1]}</Badge>
+                <Badge state={standings[tree.standing].state}>{standings[tree.standing].label}</Badge>
               </td>
               {hasStages && <td data-label="Stage">{tree.stage}</td>}
               {hasVerifications && <td data-label="Verification">{tree.verification}</td>}
@@ -78,11 +64,11 @@ export function Trees({ trees, namespace }: { trees: readonly TreeRow[]; namespa
           ))}
         </tbody>
       </table>
-      {matching.length === 0 && <p class="muted">No tree matches.</p>}
+      {matching.length === 0 && <p class="muted">No instance matches.</p>}
       {matching.length > limit && (
         <p>
           <button type="button" class="button" onClick={() => setLimit(limit * 5)}>
-            Show more ({counted(matching.length - limit, "tree")} left)
+            Show more ({counted(matching.length - limit, "instance")} left)
           </button>
         </p>
       )}

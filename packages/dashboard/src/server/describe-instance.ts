@@ -6,6 +6,7 @@ import { flatten, type ObjectOf, withClaims } from "./claims.ts";
 import { holdupsIn, restartableIn, stoppableIn } from "./controls.ts";
 import { eventsOf } from "./events.ts";
 import { findParent } from "./find-parent.ts";
+import { withKindGroups } from "./kind-groups.ts";
 import { judgeMissingChildren, missingIn } from "./missing-children.ts";
 import { generatedSecretOf, previewDeletion } from "./preview-deletion.ts";
 import { isShownProtected, shownTree, shownVerdict } from "./shown-state.ts";
@@ -20,7 +21,11 @@ export async function describeInstance(
   const reader = recording(client, read);
   const objectOf: ObjectOf = (node) => read.get(formatObjectKey(node));
   const explanation = await explainObject(root, reader, signal);
-  const causes = explanation.causes.map((cause) => ({ ...cause, ...shownVerdict(cause) }));
+  const served = await client.kinds({ signal });
+  const causes = explanation.causes.map((cause) => {
+    const { state, message } = shownVerdict(cause);
+    return { ...cause, state, message: withKindGroups(message, [cause, refOf(root)], served) };
+  });
   const own = shownTree(explanation.tree, objectOf);
   const members = new Set(flatten(own).map(formatObjectKey));
   const whole = await withClaims(withGeneratedSecrets(own, objectOf), objectOf, reader, signal);

@@ -4,13 +4,14 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
 import { createKubeClient, type HttpMethod, type Transport } from "@slipway/deploy/client";
 import type { ConnectOptions } from "@slipway/deploy/node";
-import { actOnRollout, describeDataHolders, readRelease } from "@slipway/kinds/operations";
+import { actOnRollout, describeDataHolders } from "@slipway/kinds/operations";
 import { ApiStatusError, type GroupVersionKind, SlipwayError } from "@slipway/objects";
 import { readCatalog } from "./catalog.ts";
 import { isControllerAbsent } from "./controller.ts";
 import { describeInstance } from "./describe-instance.ts";
 import { describeObject } from "./describe-object.ts";
 import { describeSecret } from "./describe-secret.ts";
+import { explainRelease } from "./explain-release.ts";
 import { findParent } from "./find-parent.ts";
 import { checkHost, checkToken, forwardedToken, Refusal } from "./guard.ts";
 import { findLeftVolumes } from "./left-volumes.ts";
@@ -124,13 +125,12 @@ async function answerSlipwayRoute(
   if (url.pathname === "/slipway/controller")
     return sendJson(response, { isAbsent: await isControllerAbsent(client, signal) });
   if (url.pathname === "/slipway/rollout") {
-    if (response.req.method !== "POST") throw new Refusal(405, "A rollout is changed with POST.");
+    if (response.req.method !== "POST") throw new Refusal(405, "A release is changed with POST.");
     const { action = "", revision = "", stage = "", reason = "" } = Object.fromEntries(url.searchParams);
     await actOnRollout({ name, action, revision, stage, reason }, client, signal, await readPerson(client, signal));
     return sendJson(response, {});
   }
-  if (url.pathname === "/slipway/release")
-    return sendJson(response, await readRelease(name, client, new Date(), signal));
+  if (url.pathname === "/slipway/release") return sendJson(response, await explainRelease(name, client, signal));
   if (url.pathname === "/slipway/volumes")
     return sendJson(response, { volumes: await findLeftVolumes(namespace, client, signal) });
   if (url.pathname === "/slipway/instances")

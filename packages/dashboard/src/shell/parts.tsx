@@ -110,6 +110,16 @@ export function Section({ title, children }: { title: string; children: Componen
   );
 }
 
+/** A message that would repeat the failure with which its page leads. */
+export function Folded({ summary = "Message", text }: { summary?: string | undefined; text: string }) {
+  return (
+    <details class="folded">
+      <summary>{summary}</summary>
+      {text}
+    </details>
+  );
+}
+
 export function Search({ label, value, onInput }: { label: string; value: string; onInput(value: string): void }) {
   return (
     <input

@@ -56,6 +56,7 @@ test("a stopped release shows its cause and the failed tree first, and its one c
     ...Array(2).fill("due after an approval"),
   ]);
   expect(stopped.failures).toMatchObject([{ kind: "Store" }]);
+  expect(stopped.trees.slice(1).map(({ wave }) => wave)).toEqual([1, 2]);
   expect(stopped.undo.trees).toEqual(["lab/c"]);
   for (const kind of ["Shop", "Store"] as const) expect(platform.says(kind)).toContain(`: ${stopped.message}`);
 
@@ -63,6 +64,7 @@ test("a stopped release shows its cause and the failed tree first, and its one c
   expect(platform.releases("lab/c")).toBe("000");
   const undone = await viewOf(platform, "Shop", "Store");
   expect(undone).toMatchObject({ phase: "Withdrawn", rows: ["lab/c 1 stable", "bank/a 2 stable", "free/b 2 stable"] });
+  expect(undone.trees.filter(({ wave }) => wave)).toEqual([]);
   expect(undone.next?.command).toBeUndefined();
   expect(undone.history.slice(0, -1)).toEqual(stopped.history);
   expect(undone.history.slice(-3)).toMatchObject([

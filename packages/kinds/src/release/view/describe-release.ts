@@ -33,7 +33,7 @@ export function describeRelease(
   const scheduled = all.find(({ release }) => release.kinds.includes(lead)) as ScheduledRelease;
   const trees = snapshot.forest.trees.filter((tree) => tree.some(({ kind }) => kinds.includes(kind)));
   const judged = judgeTrees(kinds, trees, scheduled);
-  const rows = treeRowsOf(judged, hasNamespaces);
+  const rows = treeRowsOf(judged, scheduled.release, hasNamespaces);
   const phase = kindPhaseOf(lead.definition);
   const isPausedAbove = scheduled.standings.some(
     (each) => each.is === "behind" && each.gates.some(({ is }) => is === "pause"),

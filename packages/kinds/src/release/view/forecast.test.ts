@@ -35,6 +35,10 @@ test("a plan does not list a tree behind an approval that it does not wait for",
 
 test("the row of an updated tree names a member that is left out", () => {
   const [, scheduled] = decided({ ...heldStore, instances: ["b/shop new", "b/store"] }, "shop");
-  const [row] = treeRowsOf(judgeTrees(scheduled.release.kinds, scheduled.release.trees, scheduled), true);
+  const [row] = treeRowsOf(
+    judgeTrees(scheduled.release.kinds, scheduled.release.trees, scheduled),
+    scheduled.release,
+    true,
+  );
   expect(row?.message).toContain("b/store is left out: its namespace is held");
 });

@@ -64,6 +64,11 @@ export interface TreeRow extends NamedKind {
   readonly key: string;
   /** The tree's stage, from 1. It is absent if the release has no stages, or the reader may not list Namespaces. */
   readonly stage?: number | undefined;
+  /**
+   * 0 is the latest wave that has begun. From 1, it is a forecast that counts the coming waves of the tree's stage.
+   * It is absent if it is not known, as for a tree that has moved earlier or waits for its window.
+   */
+  readonly wave?: number | undefined;
   readonly standing: JudgedTree["verdict"];
   /** What had failed, if `returnOnFailure` has taken the tree back. */
   readonly harm?: Harm | undefined;

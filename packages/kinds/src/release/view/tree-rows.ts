@@ -2,6 +2,7 @@
 
 import { byCodeUnit } from "@slipway/objects";
 import type { TreeReturn } from "../../definition/release-record.ts";
+import type { Release } from "../decide/release.ts";
 import type { Standing } from "../decide/standing.ts";
 import type { JudgedTree } from "../decide/verdict.ts";
 import { treeVerdicts } from "../decide/verdict.ts";
@@ -12,6 +13,7 @@ import { describeVerificationObstacle } from "./gates.ts";
 import { podCauseIn } from "./pod-cause.ts";
 import type { TreeRow } from "./release-view.ts";
 import { describeTreeReturn } from "./returns.ts";
+import { wavesOfTrees } from "./tree-waves.ts";
 import { titleOfKind } from "./words.ts";
 
 const leftOutWords = {
@@ -23,7 +25,8 @@ const leftOutWords = {
 } as const;
 
 /** The rows of the trees, the most urgent first. Without `hasNamespaces`, the scheduler knows no stage and no window. */
-export function treeRowsOf(trees: readonly JudgedTree[], hasNamespaces: boolean): readonly TreeRow[] {
+export function treeRowsOf(trees: readonly JudgedTree[], release: Release, hasNamespaces: boolean): readonly TreeRow[] {
+  const waves = wavesOfTrees(trees, release, hasNamespaces);
   const rows = trees.map((judged): TreeRow => {
     const { standing, verdict, hasStages, wayBack } = judged;
     const [{ kind, instance }] = standing.tree;
@@ -34,6 +37,7 @@ export function treeRowsOf(trees: readonly JudgedTree[], hasNamespaces: boolean)
       kind: titleOfKind(kind),
       definition: kind.name,
       stage: hasStages && hasNamespaces ? standing.stage + 1 : undefined,
+      wave: waves.get(standing.tree),
       standing: verdict,
       ...(hasReturned && { harm: wayBack.harm }),
       // What has passed with the earlier code says nothing about the release.
