@@ -9,7 +9,7 @@ let count = 0;
 
 const head = `import { hook, verify } from "slipway/kinds";
 const job = (chart, name, id, script, annotations = {}, more = {}) => new ApiObject(chart, id, { apiVersion: "batch/v1", kind: "Job", metadata: { name: name + "-" + id, annotations },
-  spec: { backoffLimit: 0, template: { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox", command: ["sh", "-c", script], ...more }] } } } });
+  spec: { backoffLimit: 0, ttlSecondsAfterFinished: name.startsWith("expired") && id === "migrate" ? 0 : undefined, template: { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox", command: ["sh", "-c", script], ...more }] } } } });
 const pods = (chart, name, kind, failure, image = "postgres:16") => new ApiObject(chart, "pods", { apiVersion: "apps/v1", kind, metadata: { name },
   spec: { selector: { matchLabels: { name } }, ...(kind === "StatefulSet" && { volumeClaimTemplates: [{ metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } }] }),
     template: { metadata: { labels: { name }, annotations: failure ? { "slipway/failure": failure } : {} },
@@ -117,6 +117,13 @@ describe.concurrent("returnOnFailure", { timeout: 240_000 }, () => {
   const scripted = upgrade("echo 1", "{ envFrom: [{ configMapRef: { name } }] }");
   test.for([
     { kind: "Child", title: "a changed Job", from: child("echo 1"), to: child("echo 2"), stays: true },
+    {
+      kind: "Expired",
+      title: "a changed Job whose time to live has ended",
+      from: child("echo 1"),
+      to: child("echo 2"),
+      stays: true,
+    },
     { kind: "Added", title: "a new Job", from: "", to: child("echo 2"), stays: true },
     {
       kind: "Hooked",

@@ -49,7 +49,13 @@ export const harmfulChanges: readonly TimedChange[] = [
     staysDown: "the setting is stored in the data",
     edits: [[postgres, "const settings = [", 'const settings = ["statement_timeout = 500", ']],
   },
-  { title: "Every Database runs PostgreSQL 17", waves: 3, harms: 1, edits: [[database, "{spec.version}", "{17}"]] },
+  {
+    title: "Every Database runs PostgreSQL 17",
+    staysDown: "the way back gives its claim to another major version",
+    waves: 3,
+    harms: 1,
+    edits: [[database, "{spec.version}", "{17}"]],
+  },
   {
     title: "A new variable displaces the tenant's own",
     waves: 2,
@@ -87,6 +93,7 @@ export const harmfulChanges: readonly TimedChange[] = [
   },
   {
     title: "PostgreSQL comes from a mirror that lacks it",
+    staysDown: "the way back gives its claim to an image of another repository",
     waves: 1,
     harms: 1,
     edits: [[database, "image = `", "image = `mirror.invalid/"]],

@@ -12,7 +12,7 @@ import { explainFailures, printTerminations } from "./terminations.ts";
 type Followed = Readonly<Record<"name" | "kind" | "revision", string>>;
 
 /** How long a command waits for the other verifications of a wave, so that it can name all who are harmed. In milliseconds. */
-const restOfWaveMs = 20_000;
+const restOfWaveMs = 60_000;
 
 /** The kinds of a release fail together, so the returned function prints each stop once. */
 export function reportingStops(
@@ -36,12 +36,17 @@ export function reportingStops(
 }
 
 async function readStop(name: string, client: KubeClient, { server, interrupted }: CliHost): Promise<ReleaseView> {
+  let last: ReleaseView | undefined;
   for (const endMs = performance.now() + restOfWaveMs; ; await pause(1_000, interrupted)) {
     const { view } = await readRelease(name, client, server.now(), interrupted);
     const isVerifying = view.trees.some(
       ({ standing, verification }) => standing === "updated" && verification === "due",
     );
     const goesOn = view.trees.some(({ harm, verification }) => harm !== undefined || verification === "failed");
-    if (view.failure === undefined || !isVerifying || !goesOn || performance.now() > endMs) return view;
+    // The definition is read before the instances, so one reading may miss an instance that has returned in between.
+    const isConfirmed = !view.trees.some(({ harm }) => harm) || view.failure?.what === last?.failure?.what;
+    if (view.failure === undefined || (isConfirmed && !(isVerifying && goesOn)) || performance.now() > endMs)
+      return view;
+    last = view;
   }
 }

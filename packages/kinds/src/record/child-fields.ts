@@ -1,4 +1,4 @@
-import { type JsonObject, jsonEquals, objectsAt } from "@slipway/objects";
+import { type JsonObject, jsonEquals, objectsAt, textAt } from "@slipway/objects";
 
 /** The fields of a child's record that say what was applied or seen, and stay until a pass has reason to replace them. */
 const lastingFields = [
@@ -24,4 +24,9 @@ export function lastingChildFieldsOf(child: JsonObject): JsonObject {
 export function haveSameChildren(status: JsonObject, other: JsonObject): boolean {
   const [a, b] = [status, other].map((each) => objectsAt(each, "children").map((child) => pick(child, comparedFields)));
   return jsonEquals(a, b);
+}
+
+/** The hash of the spec with which a Job has completed. One with a time to live has that in `jobSpec`. */
+export function completedSpecOf(child: JsonObject | undefined): string | undefined {
+  return textAt(child, child?.isComplete === true ? "jobSpec" : "completedSpec") || undefined;
 }

@@ -19,7 +19,15 @@ import { hookRunOf } from "../../record/hook-run.ts";
 import { diagnoseAfterMs } from "../timing.ts";
 import type { JudgedChildren } from "./await-children.ts";
 
-const failingReasons = ["CrashLoopBackOff", "ImagePullBackOff", "ErrImagePull", "CreateContainerConfigError"];
+const failingReasons = [
+  "CrashLoopBackOff",
+  "ImagePullBackOff",
+  "ErrImagePull",
+  "ErrImageNeverPull",
+  "InvalidImageName",
+  "CreateContainerError",
+  "CreateContainerConfigError",
+];
 
 /** How often a pod is looked at while its time runs, in milliseconds. */
 const lookMs = 5_000;

@@ -11,6 +11,7 @@ import {
   objectsAt,
   textAt,
 } from "@slipway/objects";
+import { completedSpecOf } from "../../record/child-fields.ts";
 import {
   formatInstanceRecord,
   type InstanceRecord,
@@ -48,7 +49,7 @@ export async function saveBackupRecord(
     recordedChildOf({
       ...child,
       namespace: namespace === "" ? child.namespace : undefined,
-      completedSpec: child.isComplete === true ? child.jobSpec : child.completedSpec,
+      completedSpec: completedSpecOf(child),
     }),
   );
   const record = restored

@@ -3,7 +3,7 @@
 import type { Target } from "@slipway/deploy";
 import { jobSpecOf, refOfChild, shortName, stepsOf } from "@slipway/deploy/engine";
 import type { KubernetesObject, ObjectKey } from "@slipway/objects";
-import { findUses, memberAt, numberAt, objectAt } from "@slipway/objects";
+import { findUses, memberAt, numberAt, objectAt, objectsAt, textAt } from "@slipway/objects";
 import { isCompleteJob, isJob, isVerification, keyOf } from "@slipway/objects/facts";
 import { digestOf } from "../../instances/cause/digests.ts";
 import type { PassContext } from "../../instances/context.ts";
@@ -12,6 +12,7 @@ import { isMarkOfAction } from "../../instances/render/action-marks.ts";
 import type { PreparedPass } from "../../instances/targets.ts";
 import { preparePass } from "../../instances/targets.ts";
 import { reportedActionRecordOf } from "../../record/action-record.ts";
+import { completedSpecOf } from "../../record/child-fields.ts";
 import { recordedChildren } from "../../record/children.ts";
 import { declaredHooksOf } from "../../record/declared-hooks.ts";
 import { storedHooksOf } from "../../record/stored-hooks.ts";
@@ -49,7 +50,7 @@ export function findPossibleMigrations(context: PassContext, sinceMs: number): r
     const live = context.cached.find((each) => keyOf(each) === target.key);
     const isNew = isRecent(live?.metadata.creationTimestamp);
     const isComplete =
-      context.recorded.get(target.key)?.completedSpec === jobSpecOf(target) || (isCompleteJob(live) && isNew);
+      completedSpecOf(context.recorded.get(target.key)) === jobSpecOf(target) || (isCompleteJob(live) && isNew);
     const hasRunAsAction = isJob(target.ref) && actionsOf(target).some((each) => doneActions.includes(each));
     const name = context.secrets.mask(shortName(target.ref));
     // A Job from before the move has not seen the new ConfigMaps. Its own spec tells in any case, whatever the clocks say.
@@ -84,12 +85,16 @@ function workIn({ targets, hooks }: Render): readonly Target[] {
   return [...targets.filter(({ ref }) => isJob(ref)), ...hooks.filter(hookHasResult)];
 }
 
-/** A hash of what a Job does. Its script may be in a ConfigMap, and neither its name nor its labels matter. */
+/** A hash of what a Job does. Its script may be in a ConfigMap or in a mounted Secret, and neither its name nor its labels matter. */
 function formOf({ body }: Target, { targets = [], hooks = [] }: Partial<Render> = {}): string {
-  const configMaps = [...targets, ...hooks].map((each) => each.body).filter(({ kind }) => kind === "ConfigMap");
-  const used = findUses([...configMaps, body]).flatMap(({ before }) => [
-    objectAt(before, "data"),
-    objectAt(before, "binaryData"),
-  ]);
+  const mounted = objectsAt(body, "spec", "template", "spec", "volumes").map((each) =>
+    textAt(each, "secret", "secretName"),
+  );
+  const sources = [...targets, ...hooks].filter(
+    ({ ref }) => ref.kind === "ConfigMap" || (ref.kind === "Secret" && mounted.includes(ref.name)),
+  );
+  const used = findUses([...sources.map((each) => each.body), body]).flatMap(({ before }) =>
+    ["data", "binaryData", "stringData"].map((field) => objectAt(before, field)),
+  );
   return digestOf([memberAt(body, "spec", "template", "spec") ?? objectAt(body, "spec"), ...used]);
 }

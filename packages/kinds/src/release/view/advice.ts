@@ -71,11 +71,13 @@ export function storedStopOf({ definition }: Kind): Kind["state"]["stopped"] {
 }
 
 /** The advice for a stopped kind. At a stop where nothing has failed, no instance has passed, or the kind was restored. */
-export function adviseOnStop(kind: Kind, { stopped, down }: ReleaseState = kind.state): ReleaseAdvice {
+export function adviseOnStop(kind: Kind, { stopped, down, returns }: ReleaseState = kind.state): ReleaseAdvice {
   if (stopped?.lacksProof) return { text: "To go on untried", command: resumeCommand(kind) };
   if (stopped?.reason === "RolloutStopped" && down === undefined)
     return { text: "To go on", command: resumeCommand(kind) };
-  return undo(kind, "Publish corrected code, or go back");
+  if (!returns?.some(({ state }) => state === "stays")) return undo(kind, "Publish corrected code, or go back");
+  const { text, command } = undo(kind, "Publish corrected code, or see what going back would cost");
+  return { text, command: command && `${command} --dry-run` };
 }
 
 function undo(kind: Kind, text: string): ReleaseAdvice {

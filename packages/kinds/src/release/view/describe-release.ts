@@ -1,6 +1,7 @@
 /** Puts the view of a release together. A reader runs the scheduler on what is stored, so the trees stand as they do for the controller. */
 
 import { definitionStatusOf } from "../../definition/definition-status.ts";
+import { runsStable } from "../decide/recovery.ts";
 import { forecastUndo } from "../decide/return.ts";
 import type { ScheduledRelease } from "../decide/schedule.ts";
 import { rootCausesIn } from "../decide/trees.ts";
@@ -82,7 +83,12 @@ function inTrees(stage: StageStatus, rows: readonly TreeRow[]): StageStatus {
 /** Groups the instances that are not ready. The groups with a tree that the release has harmed come first. */
 function failuresIn(judged: readonly JudgedTree[], linked: readonly Kind[]): ReleaseView["failures"] {
   const failed = new Set(
-    judged.filter(({ verdict, wayBack }) => verdict === "failed" || wayBack).map(({ standing }) => standing.tree),
+    judged
+      .filter(
+        ({ verdict, standing }) =>
+          verdict === "failed" || (verdict === "returning" && !standing.tree.every(runsStable)),
+      )
+      .map(({ standing }) => standing.tree),
   );
   const causes = judged.flatMap(({ standing }) => rootCausesIn(standing.tree));
   const groups = linked.flatMap((kind) => {
@@ -92,6 +98,7 @@ function failuresIn(judged: readonly JudgedTree[], linked: readonly Kind[]): Rel
     return groupFailures(titleOfKind(kind), instances).map((group) => ({
       ...group,
       ...named(kind),
+
       isHarm: group.instances.some((key) => harmed.has(key)),
     }));
   });

@@ -119,11 +119,7 @@ function stepsAfterStop(lead: Kind, harmed: readonly JudgedTree[], returns: Tree
   const keepsCode = harmed.some(({ wayBack }) => wayBack?.state === "stays");
   const steps: NextStep[] = [{ label: "To fix it", text: "publish corrected code" }];
   if (advice.command !== undefined)
-    steps.push(
-      keepsCode
-        ? { label: "To weigh going back", text: `${advice.command} --dry-run` }
-        : { label: "To go back", text: advice.command },
-    );
+    steps.push({ label: keepsCode ? "To weigh going back" : "To go back", text: advice.command });
   const [first] = harmed;
   const isRetried = first === undefined || harmed.some(({ standing }) => returns.get(standing.tree)?.hasReturned);
   steps.push({ label: isRetried ? "To try again" : "To go on anyway", text: resumeCommand(lead) });

@@ -42,7 +42,8 @@ query "count($REQUESTS)" # a wrong address or selector fails without the wait
 for seconds in 30 60 90 120; do
   sleep 30
   # Unlike increase(), this does not extrapolate, which would make a few requests look like many.
-  query "sum by (method, $STATUS_LABEL) ($REQUESTS - min_over_time(${REQUESTS}[${seconds}s]))"
+  # The counter of a status appears with its first requests, so a new one counts from zero.
+  query "sum by (method, $STATUS_LABEL) (($REQUESTS unless $REQUESTS offset ${seconds}s) or ($REQUESTS - min_over_time(${REQUESTS}[${seconds}s])))"
   verdict=$(judge) || { echo "$verdict" >&2; exit 1; }
   [ "$seconds" -ge 60 ] || continue
   [ -s series ] || echo "Prometheus has no recent samples of $REQUESTS. If there are visitors, check prometheus.requests in the kinds' config."
