@@ -1,13 +1,16 @@
 import { formatReference, type ObjectRef } from "@slipway/objects";
 import { causesAndSteps, type Failure, type NextStep, shellWord } from "@slipway/objects/facts";
 
-/** What a reason means for what the instance runs already. The others leave that open. */
+/** What a reason means for what the instance runs already, and for who has to act. The others leave that open. */
 const effects: Readonly<Record<string, string>> = {
-  RenderFailed: "The kind's code has given no result for this instance, so none of its objects is created or changed.",
+  RenderFailed: "The kind's code has failed or has refused this spec, so none of its objects is created or changed.",
   NotAllowed:
     "The kind's author has to correct or allow that. Until then, none of the instance's objects is created or changed.",
   NotOwned: "The existing object stays as it is, and the instance gets no further objects.",
-  SecretLost: "The instance's objects stay as they are.",
+  SecretLost:
+    "The kind's code is not at fault: that Secret was deleted, or a restore has left it out. The instance's objects stay as they are.",
+  ApplyFailed:
+    "The kind's code makes this object from the instance's spec. If neither that spec nor a rule of the cluster is the cause, the kind's author has to act.",
 };
 
 /** An instance that is not ready, from the reason of its condition `Ready` and the messages of its causes. */

@@ -37,5 +37,5 @@ export function adviseOnClass(
   const [group, fields] = standIns[kind] ?? [];
   if (!isSimulated || group === undefined) return `${lead} the ${kind}`;
   const standIn = formatJson({ apiVersion: `${group}/v1`, kind, metadata: { name }, ...fields });
-  return `${lead} the ${kind} as a stand-in for slipway dev. Run: ${remedy("CreateClass", shellWord(standIn))}`;
+  return `${lead} the ${kind} if its name is right. A simulated one will do for slipway dev. Run: ${remedy("CreateClass", shellWord(standIn))}`;
 }

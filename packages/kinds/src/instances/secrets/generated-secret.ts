@@ -64,7 +64,7 @@ export async function readGeneratedSecret(
   const forget = remedy("ForgetSecrets", kubectlArgumentsFor(parent.object));
   return stalled(
     "SecretLost",
-    `${fact} Restore it. Only if what they protect may be lost, have new values generated: ${forget}`,
+    `${fact} Restore it. Only if you can do without what they protect, have new values generated: ${forget}`,
   );
 }
 

@@ -81,7 +81,7 @@ function findHindrance(tree: Tree, { activeKinds, kinds }: Release): Hindrance |
   return action && { why: `its action ${action.name} is running`, untilMs: 0 };
 }
 
-function wasDownBefore({ instance: { change } }: Member): boolean {
+export function wasDownBefore({ instance: { change } }: Member): boolean {
   if (change?.tree?.was !== undefined) return change.tree.was !== "Ready";
   return change?.state === "Recovering" || change?.state === "WasNotReady";
 }

@@ -4,8 +4,9 @@ import { byCodeUnit } from "@slipway/objects";
 import { causesAndSteps, type Failure, groupBy, type NextStep } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import type { Harm } from "../../definition/release-record.ts";
+import { findBlamedMember } from "../decide/blame.ts";
 import type { TreeReturns } from "../decide/release.ts";
-import { harmIn } from "../decide/return-on-failure.ts";
+import { harmIn, wasDownBefore } from "../decide/return-on-failure.ts";
 import type { ScheduledRelease } from "../decide/schedule.ts";
 import { returnsOnFailure } from "../decide/settings.ts";
 import { isDown, memberKeysOf } from "../decide/trees.ts";
@@ -91,7 +92,17 @@ function describeHarmed(harmed: readonly JudgedTree[], returns: TreeReturns): re
   const left = harmed.filter(({ wayBack }) => wayBack === undefined).map(({ standing }) => standing.tree[0]);
   const end = left.some(({ tree }) => tree.some(returnsOnFailure)) ? "for now" : "until you act";
   const keeps = `${listMemberKeys(left)} ${left.length === 1 ? "keeps" : "keep"} the new revision ${end}.`;
-  return [...describeTreeReturns(returns), ...(left.length === 0 ? [] : [keeps])];
+  const hasWorked =
+    harmed.length > 0 &&
+    harmed.every(({ standing: { tree } }) => {
+      const blamed = findBlamedMember(tree);
+      return blamed?.instance.change?.move?.leftStable && !wasDownBefore(blamed);
+    });
+  return [
+    ...(hasWorked ? ["The fault has come with the new revision: the previous one worked there."] : []),
+    ...describeTreeReturns(returns),
+    ...(left.length === 0 ? [] : [keeps]),
+  ];
 }
 
 function describeOthers(others: readonly JudgedTree[], hasHarmed: boolean): readonly string[] {
