@@ -370,7 +370,7 @@ test.for([
   {
     stored: { rollout: { ...first, stopped } },
     reason: "RolloutStopped",
-    message: "a/x: RenderFailed: no (0 of 1 instances run revision new).",
+    message: "a/x: RenderFailed: no. 0 of 1 instances run revision new.",
   },
   { stored: { withdrawn: "new" }, reason: "Withdrawn", message: "slipway kinds resume App" },
   { stored: { settings: { hold: ["a"] } }, reason: "Ready", message: "0 of 1 instances run revision new" },
