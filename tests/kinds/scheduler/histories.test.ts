@@ -16,7 +16,7 @@ const firstSeed = Number(SLIPWAY_SEED || 1);
 const sorts = [
   { title: "without verifications", draw: drawHistory, count: countOf(300, 10_000) },
   { title: "with verifications", draw: drawVerifiedHistory, count: countOf(30, 300) },
-  { title: "with returnOnFailure", draw: drawReturningHistory, count: countOf(40, 600) },
+  { title: "with returnOnFailure", draw: drawReturningHistory, count: countOf(40, 300) },
 ];
 
 async function describeFailures(

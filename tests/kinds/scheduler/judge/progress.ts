@@ -60,6 +60,10 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
     const members = trees().flatMap(verifiersOf);
     // reference/verifications.md: "One that passed before and fails afterwards stops the release."
     if (members.some(hasRegressed)) return true;
+    // reference/return-on-failure.md: "The release stays stopped until a person acts."
+    const hadRegressed = (each: Member) =>
+      each.results.some((_, index) => hasRegressed({ ...each, results: each.results.slice(0, index) }));
+    if (fleet.history.returns && members.some((each) => each.tree.trouble && hadRegressed(each))) return true;
     const fails = ({ results }: Member) => (results.at(-1)?.outcome ?? "passes") !== "passes";
     const canProve = (tree: Tree) =>
       !isLeftOut(tree, fleet) && !awaitsWindow(tree, fleet) && !tree.trouble && !verifiersOf(tree).some(fails);

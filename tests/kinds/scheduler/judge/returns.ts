@@ -37,7 +37,7 @@ export function judgeReturns(fleet: Fleet, fail: Fail): Judge {
   const hasPassedAll = (tree: Tree) =>
     is("Ready", rootOf(tree)) &&
     !isBroken(tree) &&
-    !harmed.has(tree) &&
+    !hasFailedAfterMove(tree) &&
     verifiersOf(tree).every(({ results }) => `${results.at(-1)?.revisions}` === `${revisionsOf(tree)}`);
 
   function judgeReturn(kind: KindName, tree: Tree, former: string): void {
