@@ -76,5 +76,8 @@ function delayForReturns({ returns, unrendered, release }: ScheduledRelease): nu
   const isFailing = [...release.wave].some(({ tree }) =>
     tree.some((each) => each.instance.failingPod?.isOverdue && returnsOnFailure(each)),
   );
-  return isInDoubt || isFailing ? 5 * returnLookMs : Infinity;
+  const awaitsRun = release.kinds.some(({ state }) =>
+    state.harmed?.some(({ verifications }) => verifications.length > 0),
+  );
+  return isInDoubt || isFailing || awaitsRun ? 5 * returnLookMs : Infinity;
 }

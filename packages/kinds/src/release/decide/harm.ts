@@ -74,8 +74,13 @@ function isNewlyHarmed(tree: Tree, { taken, nowMs }: SchedulerSnapshot, steps: r
  * undo or a skip, so they would otherwise count as harmed for ever.
  */
 export function recoveryRequestsOf(snapshot: SchedulerSnapshot): readonly (readonly [Member, VerificationRequest])[] {
+  const isSteady = ({ instance, tree }: Member): boolean =>
+    tree.every(
+      ({ kind: { settings } }) =>
+        !settings.minReadySeconds || (instance.readySinceMs ?? 0) + settings.minReadySeconds * 1000 <= snapshot.nowMs,
+    );
   const isAtRest = (each: Member): boolean =>
-    !isDown(each) && !each.instance.action && !isUnproven(each.instance.revision, each.kind);
+    !isDown(each) && isSteady(each) && !each.instance.action && !isUnproven(each.instance.revision, each.kind);
   return snapshot.kinds
     .flatMap((kind) => [...knownHarmsOf(kind, snapshot)])
     .filter(([tree]) => tree.every(isAtRest) && !snapshot.taken.has(tree))
