@@ -337,7 +337,9 @@ test("another release that lists an adopted object is named, unless it is uninst
   const { code, output } = await shop.adopt({}, ["--dry-run"]);
   expect(code, output).toBe(0);
   expect(output.match(/warning: .*/g)).toEqual([
-    expect.stringMatching(/\/old also lists Secret\S+, Deployment\S+, which .* -l owner=helm,name=old$/),
+    expect.stringMatching(
+      /\/old also lists Secret\S+, Deployment\S+, which .* -l owner=helm,name=old --kubeconfig \S+$/,
+    ),
   ]);
 });
 

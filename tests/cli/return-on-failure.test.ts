@@ -140,6 +140,9 @@ describe.concurrent("returnOnFailure", { timeout: 240_000 }, () => {
     await apply(1, module(kind, value("new") + to + broken));
     await until(status, stays ? /stays on the new revision, because Job\S+-migrate has run/ : /and works again/);
     expect(await values()).toBe(stays ? "new" : "old");
+    if (kind !== "Child") return;
+    expect(await status()).toContain("slipway kinds run Child/child-a verify -n default");
+    expect(await run(0, "kinds", "undo", kind, "--dry-run")).toMatch(/Not taken back.*Job\S+-migrate has run/s);
   });
 
   test("--rollback-on-failure takes back the whole release, and names each harmed tenant of the wave", async () => {

@@ -114,7 +114,11 @@ describe("the controller", () => {
     await restore(admin, [...revisions, ...tenant, definition], { keepsManagers: true });
     await app.reach(app.at(app.kind, "a"), "False Waiting, stalled");
     for (const name of "bc") await app.reach(app.at(app.kind, name), "True Ready");
-    await app.reach(await app.republish({ config: { release: "3" } }), "False RolloutStopped, stalled", "/a: Waiting");
+    await app.reach(
+      await app.republish({ config: { release: "3" } }),
+      "False RolloutStopped, stalled",
+      "/a: ConfigMap",
+    );
     expect(await releases(app)).toBe("321");
     await change(app, undoRollout);
     await expect.poll(() => releases(app), patience).toBe("111");

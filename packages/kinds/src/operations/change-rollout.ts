@@ -68,7 +68,7 @@ export async function undoRollout(
  * @param running the instances that have a withdrawn revision, if they are known
  */
 function describeUndo(restored: string, running: readonly RolloutInstance[] | undefined): string {
-  if (running?.length === 0) return "withdrawn, and no instance ran it";
+  if (running?.length === 0) return "withdrawn, and no instance had to go back";
   const [moved, idle] = [true, false].map((moves) => {
     const keys = running?.flatMap(({ key, isActive }) => (isActive === moves ? key : [])) ?? [];
     return listSome(keys.sort(byCodeUnit), ", ", 5);

@@ -100,7 +100,8 @@ export async function followRollout(
     });
     return ended === undefined ? `timed out: ${last}. The release goes on without this command.` : ended.failure;
   } catch (error) {
-    if (options.signal.aborted) {
+    // A kind that was not seen to move may be unchanged, and an undo would then withdraw good code.
+    if (options.signal.aborted && step !== "") {
       onProgress(`${spec.kind}: the release goes on. To go back: ${remedy("Undo", target)}`);
     }
     if (SlipwayError.isSlipwayError(error) && error.code === "NO_CONTROLLER") return error.message;

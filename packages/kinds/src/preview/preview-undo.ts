@@ -73,6 +73,14 @@ export async function previewUndo(
     if (unknown !== undefined) throw new Error(unknown.failure?.message);
     const stays = skipped === undefined && !tree.some(isDown) && previews.some(stalls);
     const [root] = tree;
+    const entries = tree.flatMap(({ kind }) => kind.state.returns ?? []);
+    const why = entries.find(({ kind, key }) => kind === root.kind.name && key === root.instance.key)?.hindrance?.why;
+    if (why !== undefined)
+      listener.onLasting(
+        root.kind.definition.spec.kind,
+        `it has not returned by itself, because ${why}`,
+        root.instance.key,
+      );
     if (stays) listener.onLasting(root.kind.definition.spec.kind, stalledTree, root.instance.key);
     const shown = await previewsForReader(stays ? previews.filter(stalls) : previews, { ...access, client, reader });
     for (const { kind, ...preview } of shown) {

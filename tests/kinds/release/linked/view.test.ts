@@ -72,7 +72,7 @@ test("a stopped release shows its cause and the failed tree first, and its one c
     { event: "stopped", parts: [{ message: stopped.message }] },
     {
       event: "undone",
-      parts: [{ message: /no instance ran it$/ }, { message: /lab\/c/ }].map(({ message }) => ({
+      parts: [{ message: /no instance had to go back$/ }, { message: /lab\/c/ }].map(({ message }) => ({
         message: expect.stringMatching(message),
       })),
     },

@@ -11,16 +11,16 @@ import { verificationNamed, verifiedTreeStateOf } from "./verification-results.t
 import type { Round } from "./verification-rounds.ts";
 import { isRoundPassed, verificationsThatAre } from "./verification-rounds.ts";
 
-/** The entry of a tree as it is now. One that has only stayed needs none once its harm or the stop is over. */
+/** The entry of a tree as it is now. One that has only stayed needs none once the stop is over. */
 export function followTreeReturn(
   tree: Tree,
   entry: TreeReturn,
-  isHarmed: boolean,
+  isStopped: boolean,
   release: Release,
 ): TreeReturn | undefined {
   if (entry.state === "stays") {
     const { hindrance: _, ...rest } = entry;
-    if (isHarmed) return entry;
+    if (isStopped) return entry;
     return entry.hasReturned ? { ...rest, state: "unrecovered" } : undefined;
   }
   if (entry.state === "recovered") return entry;

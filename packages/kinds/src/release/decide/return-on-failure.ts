@@ -33,7 +33,7 @@ export function decideReturns(release: Release, step: Step): ReturnDecision {
   const harmed = new Set(isStopped ? release.trees.filter((tree) => hasLastingHarm(tree, release, step)) : []);
   for (const tree of new Set([...release.returns.keys(), ...harmed])) {
     const stored = release.returns.get(tree);
-    let next = stored && followTreeReturn(tree, stored, harmed.has(tree), release);
+    let next = stored && followTreeReturn(tree, stored, isStopped, release);
     if (harmed.has(tree) && needsVerdict(stored, snapshot.nowMs)) {
       const verdict = findHindrance(tree, release) ?? snapshot.wayBackOf?.(tree);
       if (verdict === undefined) unrendered.push(tree);

@@ -17,7 +17,7 @@ import { adviseOnStop, storedStopOf } from "./advice.ts";
 import { nextCommand, withoutParticulars } from "./failure-groups.ts";
 import { describeTreeReturns } from "./returns.ts";
 import { describeFailedVerification } from "./stops.ts";
-import { listMemberKeys, resumeCommand, skipCommand, titleOfKind } from "./words.ts";
+import { listMemberKeys, resumeCommand, skipCommand, titleOfKind, verifyCommand } from "./words.ts";
 
 /** A whole wave of the default `maxWave` is named. */
 const mostNamed = 50;
@@ -132,8 +132,14 @@ function stepsAfterStop(lead: Kind, harmed: readonly JudgedTree[], returns: Tree
   if (advice.command !== undefined)
     steps.push({ label: keepsCode ? "To weigh going back" : "To go back", text: advice.command });
   const [first] = harmed;
+  const unmended = harmed.find(({ verdict, wayBack }) => verdict === "failed" && wayBack?.harm.verification);
+  if (unmended !== undefined)
+    steps.push({ label: "After a repair by hand", text: verifyCommand(unmended.standing.tree[0]) });
   const isRetried = first === undefined || harmed.some(({ standing }) => returns.get(standing.tree)?.hasReturned);
-  steps.push({ label: isRetried ? "To try again" : "To go on anyway", text: resumeCommand(lead) });
+  steps.push({
+    label: !isRetried ? "To go on anyway" : keepsCode ? "To go on once it works" : "To try again",
+    text: resumeCommand(lead),
+  });
   if (first === undefined) return steps;
   const skipped = harmed.flatMap(({ standing }) => standing.tree.find(({ kind }) => kind === lead) ?? []);
   if (!keepsCode && skipped.length > 0 && skipped.length <= 3)

@@ -4,7 +4,7 @@ import { formatTime } from "@slipway/objects";
 import { remedy } from "@slipway/objects/facts";
 import { withdrawnAnnotation } from "../../definition/definition-status.ts";
 import type { RolloutStage } from "../../definition/kind-definition.ts";
-import { listSome } from "../../definition/names.ts";
+import { listSome, parseInstanceKey } from "../../definition/names.ts";
 import type { ReleaseRecord } from "../../definition/release-record.ts";
 import type { Member } from "../decide/trees.ts";
 import { memberKeysOf } from "../decide/trees.ts";
@@ -69,4 +69,9 @@ export function withdrawnMessage(kind: string, revision: string, latest: string 
 
 export function skipCommand(kind: Kind, members: readonly Member[]): string {
   return remedy("SkipInstances", commandArgumentsOfKind(kind), memberKeysOf(members).join(" --skip "));
+}
+
+export function verifyCommand({ kind, instance }: Member): string {
+  const { namespace, name } = parseInstanceKey(instance.key);
+  return `slipway kinds run ${titleOfKind(kind)}/${name} verify${namespace && ` -n ${namespace}`}`;
 }
