@@ -23,7 +23,7 @@ test("each command takes the flags that an offer gives it", async () => {
   }
 });
 
-test("a stored command gets the kind's group and the run's kubeconfig, but not in JSON", async () => {
+test("a stored command has the kind's group, and gets the run's kubeconfig except in JSON", async () => {
   const twin = (group: string, value: string) =>
     folder.kind(
       `${group}-${value}.ts`,
@@ -36,7 +36,9 @@ test("a stored command gets the kind's group and the run's kubeconfig, but not i
     /: +slipway (kinds resume .*)$/m.exec(await run(0, "apply", twin("acme", "2"), "--yes")) ?? [];
   expect(command).toMatch(/^kinds resume Twin\.acme\.example --kubeconfig \S+$/);
   expect(await run(0, "kinds", "status", "twins.acme.example")).toContain(command);
-  expect(await run(0, "kinds", "status", "twins.acme.example", "-o", "json")).toContain('slipway kinds resume Twin"');
+  expect(await run(0, "kinds", "status", "twins.acme.example", "-o", "json")).toContain(
+    'slipway kinds resume Twin.acme.example"',
+  );
   expect(await main(command.split(" "), streams(folder.path).host)).toBe(0);
 });
 

@@ -1,6 +1,5 @@
 /** Judges a disk as its container sees it: which claim has the file at a path, and which replicas keep their claims. */
 
-import { storedFindingsOf } from "@slipway/objects/facts";
 import { type Live, messageOf, stateOf } from "../support/live.ts";
 import { childrenOfVault, silentRelease } from "./children.ts";
 import { type Disk, diskNameOf, diskOf, layouts } from "./disks.ts";
@@ -168,7 +167,9 @@ export class Disks {
     if (differs && last && isForeseeable(world, app, last)) world.fail(checkRule, subject);
     // reference/instances.md: "the rest of the change is made, but the child or the replicas stay, and the instance's message says so"
     // An instance that is not ready has its notes only among its findings.
-    const notes = stateOf(holder).startsWith("True") ? [] : storedFindingsOf(holder).map(({ message }) => message);
+    const notes = stateOf(holder).startsWith("True")
+      ? []
+      : (holder?.status?.reconciled?.findings?.items ?? []).map(({ message }: Live) => message);
     if (differs && ![messageOf(holder), ...notes].join().includes(`-${live.metadata.name}-`))
       world.fail("an instance names the claims that it keeps", subject);
     if (!differs) this.#settled.set(uid, { atMs: Date.now(), app, move, definition: world.definition });

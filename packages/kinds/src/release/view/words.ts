@@ -18,7 +18,7 @@ export function titleOfKind({ definition }: Kind): string {
 
 /** How a command names a kind: with its group only where another kind has the same name. */
 export function argumentOfKind(kind: Kind): string {
-  return kind.hasNamesake ? kind.name : titleOfKind(kind);
+  return kind.hasNamesake ? `${titleOfKind(kind)}.${kind.definition.spec.group}` : titleOfKind(kind);
 }
 
 export function stageTitleOf({ namespaceSelector = "all other namespaces" }: RolloutStage, index: number): string {
