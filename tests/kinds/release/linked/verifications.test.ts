@@ -163,7 +163,7 @@ test("a tenant's edit ends a run, and a failure after it holds the release until
   await untilRuns(platform, 2);
   await platform.order("bank/a", { errs: true });
   await platform.time.pass(15_000);
-  expect(platform.says("Store")).toMatch(/^RollingOut: .*must recover first: .*a-verify.*\. 1 of 3 /);
+  expect(platform.says("Store")).toMatch(/^RollingOut: .*must recover first: .*a-verify.*\(1 of 3 /);
   expect(await after(platform, platform.order("bank/a"))).toBe("100 100 100");
   expect(conditionOf(platform.find("Shop", "bank/a"), "Ready")?.message).toBe("All children are ready");
 });
