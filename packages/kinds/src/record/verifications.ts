@@ -35,7 +35,7 @@ export type OpenVerificationRun = Omit<VerificationRequest, "names"> & {
 };
 
 /** A run that has had no result. */
-export type Postponement = {
+type Postponement = {
   readonly why: string;
   /** When the run is repeated, in milliseconds since 1970. */
   readonly untilMs: number;
