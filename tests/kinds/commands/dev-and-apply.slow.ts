@@ -180,7 +180,7 @@ test("a kind is planned, rolled out, undone, resumed and deleted", async () => {
   });
   const resumed = await slipway("kinds resume note --skip default/b");
   expect(resumed.code, resumed.all).toBe(0);
-  expect((await slipway("history Note")).stdout).toMatch(/\(current\) +succeeded .*\(stable\)/);
+  expect((await slipway("history Note")).stdout).toMatch(/\(current\) +failed .* resumed .* completed /s);
   expect(await Promise.all(["a", "b", "d"].map((name) => textOf(client, name)))).toEqual(["two", "one", "two"]);
 
   const role = { group: "rbac.authorization.k8s.io", version: "v1", kind: "ClusterRole", namespace: "" };
@@ -401,7 +401,7 @@ test("kinds status, history and doctor say what has gone wrong, and agree", asyn
   ctrlC.abort();
   expect(await watching.result).toMatchObject({ code: 0, stderr: "" });
   const { stdout } = await slipway("kinds status note.ts");
-  expect(stdout).toMatch(/^INSTANCE {2}.*\ndefault\/a +Note +failed /m);
+  expect(stdout).toMatch(/^INSTANCE {2}.*\ndefault\/a +Note +failed$/m);
   expect(stdout).toMatch(/^notes-\w+ +stopped +1\nnotes-\w+ +stable +3$/m);
   expect(stdout).toMatch(
     /^2 instances of Note stalled \(RenderFailed\): default\/c, default\/d\n {2}default\/c: .*\n.*note\.ts:11.*\n {2}To see more: slipway kinds render Note default\/c --live$/m,
