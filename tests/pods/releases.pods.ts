@@ -62,12 +62,15 @@ function formatTenant({ name, sent, failed, lost, isReadable, outageSeconds, isH
   return `${name} ${isHarmed ? "was harmed" : "restarted"}: ${failed} of ${sent} requests failed, ${lost} rows ${isReadable ? "lost" : "unreadable"}, ${end}`;
 }
 
-async function release(id: string, change: Change, trial: Trial): Promise<Outcome> {
+const release = (id: string, change: Change, trial: Trial): Promise<Outcome> =>
+  report(id, change.title, trial.release(change));
+
+async function report(id: string, title: string, running: Promise<Outcome>): Promise<Outcome> {
   const startMs = Date.now();
-  const outcome = await trial.release(change);
+  const outcome = await running;
   const seconds = Math.round((Date.now() - startMs) / 1000);
   const lines = [
-    `| ${id} | ${change.title} | ${harmedIn(outcome)} harmed | ${lostIn(outcome)} rows lost | exit ${outcome.code} | ${seconds} s |`,
+    `| ${id} | ${title} | ${harmedIn(outcome)} harmed | ${lostIn(outcome)} rows lost | exit ${outcome.code} | ${seconds} s |`,
     ...outcome.tenants.filter(({ failed, lost }) => failed + lost > 0).map(formatTenant),
     ...outcome.output.trimEnd().split("\n").slice(-20),
   ];
@@ -149,13 +152,16 @@ describe.skipIf(namedContext)("timed releases", () => {
     const trial = await reuseOrSetUp(isLossy ? undefined : used.shift(), fresh);
     const outcome = await release(id, change, trial);
     const longestOutage = Math.max(...outcome.tenants.map(({ outageSeconds }) => outageSeconds));
+    // The rows of a database that stays down can be counted only after an undo.
+    const isReadable = outcome.tenants.every((tenant) => tenant.isReadable);
+    const counted = isReadable ? outcome : await report(id, "Its undo", trial.undo(outcome));
     // A revert takes a verified wave for each tenant that has kept the change, which is slower than a new trial.
     const isAsBefore = outcome.tenants.every(({ hasMoved }) => !hasMoved);
     if (!isLossy && isAsBefore && Number.isFinite(longestOutage)) used.push(trial);
     else await trial[Symbol.asyncDispose]();
 
     expect(outcome.output).not.toMatch(noResult);
-    expect.soft(lostIn(outcome), "rows lost").toBe(0);
+    expect.soft(lostIn(counted), "rows lost").toBe(0);
     if (!change.staysDown) expect.soft(longestOutage, "seconds until served again").toBeLessThanOrEqual(180);
     if (goodChanges.includes(change)) expect(outcome.code, outcome.output).toBe(0);
     else expect(harmedIn(outcome), outcome.output).toBe(change.harms);

@@ -102,6 +102,14 @@ export class Trial {
     return (await Promise.all(judges.map((judge) => judge()))).every(({ isHarmed }) => !isHarmed);
   }
 
+  /** Runs the undo that a stopped release has offered, and reads the tenants' rows again. */
+  async undo({ output }: Outcome): Promise<Outcome> {
+    const judges = await Promise.all(this.#sites.map((site) => this.#watch(site)));
+    const [, kind = ""] = /slipway kinds undo (\S+)/.exec(output) ?? [];
+    const undone = await this.#slipway("kinds", "undo", kind).then((text) => ({ code: 0, output: text }), asRefusal);
+    return { ...undone, tenants: await Promise.all(judges.map((judge) => judge())) };
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     for (const { visitor } of this.#sites) visitor.stop();
     const objects = this.#sites.map(({ site }) => `namespace/${site.namespace}`);
@@ -116,11 +124,9 @@ export class Trial {
       cpSync(join(repository, "packages/cli/examples", part), join(this.#project, "..", part), { recursive: true });
     const kinds = join(this.#project, "kinds");
     rmSync(join(kinds, "cloudnative-pg.ts"));
-    for (const unused of ["database-cluster", ...(hasCache ? [] : ["cache"])]) {
-      rmSync(join(kinds, `${unused}.ts`));
-      // The controller would keep asking whether the cluster serves it.
-      this.#edit(["kinds/site.ts", `"${unused.replace("-", "")}s.platform.example",`, ""]);
-    }
+    for (const unused of ["database-cluster", ...(hasCache ? [] : ["cache"])]) rmSync(join(kinds, `${unused}.ts`));
+    // The controller would keep asking whether the cluster serves them.
+    this.#edit(["kinds/site.ts", "creates: [Cache, DatabaseCluster,", hasCache ? "creates: [Cache," : "creates: ["]);
     const times =
       timings && `minReadySeconds: ${timings.minReadySeconds}, progressDeadlineSeconds: ${timings.deadlineSeconds}`;
     for (const file of readdirSync(kinds, { recursive: true, encoding: "utf8" }).filter((name) =>
@@ -157,7 +163,11 @@ export class Trial {
   }
 
   #publish(...flags: string[]): Promise<string> {
-    const args = [bin, "apply", "kinds", "--env=production", "--yes", "--timeout=1800", ...flags];
+    return this.#slipway("apply", "kinds", "--yes", ...flags);
+  }
+
+  #slipway(...words: string[]): Promise<string> {
+    const args = [bin, ...words, "--env=production", "--timeout=1800"];
     // Building the kinds must not take the CPU from the tenants of other trials.
     return runProgram("sh", ["-c", 'exec nice "$@" 2>&1', "sh", process.execPath, ...args], {
       cwd: this.#project,
