@@ -27,7 +27,7 @@ const latest = () => ensureCheckout(releases.at(-1) ?? "");
 
 test("a new required setting of defineKind breaks the starter, and the README's snippet", async () => {
   const release = await latest();
-  const broken = plant("kinds/dist/author/define-kind.d.ts", "readonly creates:", "owner: string; readonly creates:");
+  const broken = plant("kinds/dist/author/kind-settings.d.ts", "readonly creates:", "owner: string; readonly creates:");
   const { breaks } = compareCompiling({ ...starterOf(release), ...snippetsOf(release) }, release, broken);
   expect(breaks.map(({ file }) => file)).toEqual(expect.arrayContaining(["starter/web-app.ts", "README.md-1.ts"]));
 });

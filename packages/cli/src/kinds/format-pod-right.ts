@@ -6,5 +6,5 @@ import { isWorkload } from "@slipway/objects/facts";
 export function formatMissingPodRight(kind: string, { moving }: KindPreview): string {
   if (!moving.some(({ changes }) => changes.some(({ ref }) => isWorkload(ref)))) return "";
   const rule = '{ apiGroups: [""], resources: ["pods"], verbs: ["create"] }';
-  return `Pods were not checked with the rights of ${printable(kind)}, and the controller will not check them. That needs ${rule} in its rules, and a publisher who may grant it.\n`;
+  return `Pods were not checked with the rights of ${printable(kind)}, and the controller will not check them. That needs a workload's class in its creates or ${rule} in its rules, and a publisher who may grant it.\n`;
 }

@@ -106,7 +106,7 @@ function factLines(topic: Topic, parts: readonly Part<Summarized>[]): readonly L
   ];
 }
 
-/** Says which rights the account of a published kind gains with these objects. The plan reports a role that cannot be read. */
+/** Says which rights the account of a kind gains with these objects. The plan reports a role that cannot be read. */
 export async function readGains(
   definition: string,
   objects: readonly JsonObject[],
@@ -119,7 +119,10 @@ export async function readGains(
   const live = await Promise.all(roles.map((role) => client.get(refOf(role), { signal }))).catch((error: unknown) =>
     hasStatusCode(error, 403) ? [] : Promise.reject(error),
   );
-  if (live.every((role) => role === undefined)) return [];
+  if (live.length === 0) return [];
+  // A new kind's module spells out all its rights but those on pods.
+  if (live.every((role) => role === undefined))
+    return gainedRights([], roles).flatMap((right) => (right.endsWith(" pods") ? `the kind may ${right}` : []));
   return roles.flatMap((role, index) => {
     const where = role.metadata.namespace === undefined ? "" : ` in ${role.metadata.namespace}`;
     return gainedRights([live[index] ?? {}], [role]).map((right) => `the kind may now ${right}${where}`);

@@ -92,7 +92,7 @@ export function mergeTypeFile(existing: string, kinds: KindTexts, core: string):
   return [classImports(core), ...all.values()].join("\n");
 }
 
-function textOf({ group, kind }: DefinedKind, version: string, schema: JsonValue | undefined): string {
+function textOf({ group, kind, plural }: DefinedKind, version: string, schema: JsonValue | undefined): string {
   const root = isJsonObject(schema) ? schema : {};
   const { apiVersion: _a, kind: _k, metadata: _m, status: state, ...properties } = memberObject(root, "properties");
   const required = requiredOf(root).filter((name) => Object.hasOwn(properties, name));
@@ -104,7 +104,7 @@ function textOf({ group, kind }: DefinedKind, version: string, schema: JsonValue
     Boolean(root.additionalProperties);
   const apiVersion = formatApiVersion(group, version);
   const status = isJsonObject(state) ? typeOf(state, "  ") : undefined;
-  return `${kindClass({ kind, apiVersion, description, status, hasOptionalProps: required.length === 0 })}
+  return `${kindClass({ kind, apiVersion, plural, description, status, hasOptionalProps: required.length === 0 })}
 export interface ${classNameOf(kind)}Props {
   readonly metadata?: ApiObjectMetadata;
 ${members}${isOpen ? "  readonly [key: string]: unknown;\n" : ""}}

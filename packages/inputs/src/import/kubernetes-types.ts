@@ -43,12 +43,12 @@ export function kubernetesTypeFiles(descriptions: Descriptions, core: string): R
     const others = used.map(fileOf).filter((file) => file !== own);
     imports.set(own, new Set([...(imports.get(own) ?? []), ...others]));
   }
-  for (const { type, kind, group, version } of kinds) {
+  for (const { type, kind, group, version, plural } of kinds) {
     const hasOptionalProps = (structOf(type)?.required.length ?? 0) === 0;
     const apiVersion = formatApiVersion(group, version);
     const field = statusOf(type);
     const status = field && typeOfField(field, fileOf(type));
-    const text = kindClass({ kind, apiVersion, description: descriptions.of(type), hasOptionalProps, status });
+    const text = kindClass({ kind, apiVersion, plural, description: descriptions.of(type), hasOptionalProps, status });
     files.get(fileOf(type))?.unshift(text);
   }
   return new Map(

@@ -1,4 +1,4 @@
-import { formatJson, type JsonValue } from "@slipway/objects";
+import { formatJson, type JsonValue, parseApiVersion } from "@slipway/objects";
 import { escapeControls } from "@slipway/objects/compose";
 
 /** A doc comment, or nothing. Long lines are left to the editor. */
@@ -35,6 +35,8 @@ const takenName = /^(?:ApiObject|ApiObjectMetadata|Construct|Object|Symbol|Refle
 export interface KindClass {
   readonly kind: string;
   readonly apiVersion: string;
+  /** The name of the resource, if the source has one. */
+  readonly plural: string | undefined;
   readonly description: string;
   /** Whether an object may be made without any properties. */
   readonly hasOptionalProps: boolean;
@@ -43,12 +45,12 @@ export interface KindClass {
 }
 
 /** Generates the class for a kind. Its constructor takes `<kind>Props`. */
-export function kindClass({ kind, apiVersion, description, hasOptionalProps, status }: KindClass): string {
+export function kindClass({ kind, apiVersion, plural, description, hasOptionalProps, status }: KindClass): string {
   const identity = `apiVersion: ${JSON.stringify(apiVersion)}, kind: ${JSON.stringify(kind)}`;
   const name = classNameOf(kind);
   const isTaken = takenName.test(name);
   return `${docComment(description, "")}${isTaken ? `class $${name}` : `export class ${name}`} extends ApiObject {
-  /** Only a type: what \`observed\` returns for this object in a kind. */
+${plural === undefined ? "" : resourceMember(apiVersion, plural)}  /** Only a type: what \`observed\` returns for this object in a kind. */
   declare readonly "~observed"?: ${name}Props & { readonly metadata: ApiObjectMetadata${status === undefined ? "" : `; readonly status?: ${status}`} };
 
   constructor(scope: Construct, id: string, props: ${name}Props${hasOptionalProps ? " = {}" : ""}) {
@@ -56,6 +58,13 @@ export function kindClass({ kind, apiVersion, description, hasOptionalProps, sta
   }
 }
 ${isTaken ? `export { $${name} as ${name} };\n` : ""}`;
+}
+
+function resourceMember(apiVersion: string, plural: string): string {
+  const { group, version } = parseApiVersion(apiVersion);
+  return `  /** What this class stands for in a kind's \`creates\`, \`reads\` and \`lookup\`. */
+  static readonly "~resource" = { group: ${literal(group)}, version: ${literal(version)}, plural: ${literal(plural)} };
+`;
 }
 
 export function importLine(names: string, from: string): string {

@@ -19,7 +19,7 @@ export function describeBlockedReturns(kinds: readonly BuiltKind[]): readonly st
       const setting = `rollout.returnOnFailure${source === kind ? "" : ` of ${source.definition.spec.kind}`}`;
       return (
         `${kind.definition.spec.kind} may not delete pods, so ${setting} cannot mend its StatefulSets: Kubernetes does not replace their pods while those are not ready. ` +
-        'Add { apiGroups: [""], resources: ["pods"], verbs: ["delete"] } to its rules.'
+        'Write the class StatefulSet in its creates, or add { apiGroups: [""], resources: ["pods"], verbs: ["delete"] } to its rules.'
       );
     });
 }

@@ -8,16 +8,18 @@ import {
 } from "@slipway/objects";
 import { formatFor } from "../definition/format.ts";
 import { type KindCode, type KindDefinition, kindDefinitionKind } from "../definition/kind-definition.ts";
+import { pluralOf } from "../definition/plural.ts";
+import { podRulesFor } from "../definition/pod-rules.ts";
 import { controllerStatusFields } from "../definition/status-schema.ts";
 import type { Description } from "../guest/protocol.ts";
 import { admitMember } from "../schema/admit.ts";
 import { convertSchema } from "../schema/convert.ts";
 import { schemaAt } from "../schema/field-paths.ts";
 import { findRenameProblems } from "../schema/rename-problems.ts";
-import type { KindSettings } from "./define-kind.ts";
+import type { KindSettings } from "./kind-settings.ts";
 import { rbacObjects } from "./rbac.ts";
 import { findScaleProblems, scaledField } from "./scale.ts";
-import { columnOf, findSettingProblems, pluralOf, splitReads, splitScopes } from "./settings.ts";
+import { columnOf, findSettingProblems, splitReads, splitScopes } from "./settings.ts";
 
 type Assembled =
   | { readonly definition: KindDefinition; readonly objects: KubernetesObject[] }
@@ -103,7 +105,8 @@ export function assembleKind(
     }),
   );
   const mayHold = calls.includes("hook") || calls.includes("addDependency") || definition.spec.charts !== undefined;
-  return { definition, objects: [...rbacObjects(definition, settings, mayHold), definition] };
+  const rules = [...(settings.rules ?? []), ...podRulesFor(description.createdClasses ?? [])];
+  return { definition, objects: [...rbacObjects(definition, { ...settings, rules }, mayHold), definition] };
 }
 
 function findProtectionProblems(path: string, spec: JsonObject): string[] {

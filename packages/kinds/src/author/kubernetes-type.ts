@@ -1,7 +1,7 @@
 /** A bundle has only the name of a Kubernetes type. The build puts the schema in its place. */
 import * as z from "zod";
 import { KUBERNETES_TYPE } from "../guest/protocol.ts";
-import type { Untyped } from "./define-kind.ts";
+import type { Untyped } from "./render-context.ts";
 
 /**
  * The schema of one of Kubernetes' own types, for use within a zod schema. The API server checks its fields, required

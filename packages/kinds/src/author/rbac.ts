@@ -1,6 +1,6 @@
 import { type JsonObject, type KubernetesObject, objectsAt, textsAt } from "@slipway/objects";
 import { type KindDefinition, type KindSpec, kindsNamespace } from "../definition/kind-definition.ts";
-import type { KindSettings } from "./define-kind.ts";
+import type { KindSettings } from "./kind-settings.ts";
 import { parseResource } from "./settings.ts";
 
 const RBAC = "rbac.authorization.k8s.io";

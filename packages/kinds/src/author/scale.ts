@@ -1,6 +1,6 @@
 import { type JsonObject, textsAt } from "@slipway/objects";
 import { type Path, schemaAt } from "../schema/field-paths.ts";
-import type { KindSettings } from "./define-kind.ts";
+import type { KindSettings } from "./kind-settings.ts";
 
 type Scale = NonNullable<KindSettings["scale"]>;
 

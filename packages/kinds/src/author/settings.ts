@@ -13,9 +13,10 @@ import {
 } from "@slipway/objects";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import type { FixedRead, KindSpec } from "../definition/kind-definition.ts";
+import { pluralOf } from "../definition/plural.ts";
 import { findStageProblems, maxWaitSeconds } from "../definition/stage-problems.ts";
 import { admit } from "../schema/admit.ts";
-import type { KindSettings } from "./define-kind.ts";
+import type { KindSettings } from "./kind-settings.ts";
 
 const text = { type: "string", minLength: 1 };
 const texts = { type: "array", items: text };
@@ -154,12 +155,6 @@ export function builtInScopeOf(name: string): Scope | undefined {
   const { resource, group } = parseResource(name);
   const builtIn = kubernetesKinds().find((kind) => kind.group === group && kind.plural === resource);
   return builtIn && builtInScope(builtIn);
-}
-
-export function pluralOf({ kind, plural }: Pick<KindSettings, "kind" | "plural">): string {
-  const singular = kind.toLowerCase();
-  if (/[^aeiou]y$/.test(singular)) return plural ?? `${singular.slice(0, -1)}ies`;
-  return plural ?? (/(?:s|x|z|ch|sh)$/.test(singular) ? `${singular}es` : `${singular}s`);
 }
 
 /** Splits off the entries of `reads` that have a namespace, which a definition stores in a field of their own. */

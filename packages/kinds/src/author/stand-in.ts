@@ -1,5 +1,5 @@
 import { ApiObject, App, Chart } from "@slipway/core";
-import type { LiveObject, Observed } from "./define-kind.ts";
+import type { LiveObject, Observed } from "./render-context.ts";
 
 /** What an operator would make of an object. */
 interface Reaction<Live> {

@@ -1,7 +1,7 @@
 /** How `render` says what an instance waits for. A bundle that has one of these functions needs format 2. */
 import type { Chart } from "@slipway/core";
 import { currentRender } from "../guest/render-state.ts";
-import type { Observed } from "./define-kind.ts";
+import type { Observed } from "./render-context.ts";
 
 /**
  * Returns `value`, or ends the render if it is `undefined` or `null`. The instance then says "waiting for `what`". Until

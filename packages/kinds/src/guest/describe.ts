@@ -1,6 +1,7 @@
 import type { JsonObject } from "@slipway/objects";
 import type { Kind } from "../author/define-kind.ts";
 import type { Description } from "./protocol.ts";
+import { resourceIn, resourceOf } from "./resources.ts";
 import { findZodLosses } from "./zod-losses.ts";
 
 interface Standard {
@@ -23,7 +24,34 @@ export function describe({ spec, status, config, name: instanceName, render: _, 
       problems.push(`${name}: ${(error as Error).message}`);
     }
   }
-  return { settings: settings as unknown as JsonObject, schemas, problems };
+  const named = withResourceNames(settings);
+  return { ...named, schemas, problems: [...problems, ...named.problems] };
+}
+
+function withResourceNames(given: Readonly<Record<string, unknown>>): Omit<Description, "schemas"> {
+  const settings = { ...given };
+  const problems: string[] = [];
+  const createdClasses: string[] = [];
+  for (const setting of ["creates", "reads", "holdsData"]) {
+    const entries = given[setting];
+    if (typeof entries === "function") {
+      problems.push(`${setting}: must be a list. Write [${entries.name}].`);
+      settings[setting] = [];
+    }
+    if (!Array.isArray(entries)) continue;
+    settings[setting] = entries.flatMap((entry) => {
+      try {
+        const { resource, version } = resourceOf(resourceIn(entry));
+        if (setting === "creates" && version !== undefined) createdClasses.push(resource);
+        // An entry of `holdsData` may repeat one of `creates` with its scope.
+        return [resourceIn(entry) === entry || setting === "holdsData" ? resource : { ...entry, resource }];
+      } catch (error) {
+        problems.push(`${setting}: ${(error as Error).message}`);
+        return [];
+      }
+    });
+  }
+  return { settings: settings as JsonObject, createdClasses, problems };
 }
 
 function toJsonSchema(schema: unknown, example: string): JsonObject {

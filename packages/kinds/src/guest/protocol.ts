@@ -35,12 +35,13 @@ export interface HostCalls {
     name: string,
     version?: string,
   ): KubernetesObject | undefined;
-  lookup(resource: string, name: string, namespace: string | null): KubernetesObject | undefined;
+  /** @param version that of a class. Without it, and in controllers up to 0.3, the server's preferred version is read. */
+  lookup(resource: string, name: string, namespace: string | null, version?: string): KubernetesObject | undefined;
   /**
    * Returns the objects of a resource that match a selector.
    * @param selector in JSON, as the module has written it
    */
-  list(resource: string, selector: string, namespace: string | null): readonly KubernetesObject[];
+  list(resource: string, selector: string, namespace: string | null, version?: string): readonly KubernetesObject[];
   /** Returns a chart's objects if helm has rendered them. `digest` stands for the archive, which is large. */
   chart(digest: string, release: ChartRelease): readonly KubernetesObject[] | undefined;
   /** Ends this run of the render, so that helm can render the chart. */
@@ -63,8 +64,14 @@ export type Question =
   | ({ readonly sort: "observed"; readonly version?: string | undefined } & Texts<
       "group" | "kind" | "namespace" | "name"
     >)
-  | ({ readonly sort: "lookup"; readonly namespace?: string | undefined } & Texts<"resource" | "name">)
-  | ({ readonly sort: "list"; readonly namespace?: string | undefined } & Texts<"resource" | "name" | "selector">);
+  | ({
+      readonly sort: "lookup";
+      readonly namespace?: string | undefined;
+      readonly version?: string | undefined;
+    } & Texts<"resource" | "name">)
+  | ({ readonly sort: "list"; readonly namespace?: string | undefined; readonly version?: string | undefined } & Texts<
+      "resource" | "name" | "selector"
+    >);
 
 /** A text that identifies a question. Each sort is asked in one place, so equal questions have their fields in the same order. */
 export function keyOfQuestion(question: Question): string {
@@ -94,6 +101,8 @@ export type GuestRequest =
 export interface Description {
   /** The kind's fields other than `render` and the schemas, not yet checked. */
   readonly settings: JsonObject;
+  /** The resources in `creates` that the module gives as classes. @default none */
+  readonly createdClasses?: readonly string[];
   /** The kind's schemas, as JSON Schema. */
   readonly schemas: {
     readonly spec?: JsonObject;

@@ -1,7 +1,8 @@
 import { ApiObject, App } from "@slipway/core";
 import { placeholdersIn } from "@slipway/core/internal";
 import type { JsonObject, KubernetesObject } from "@slipway/objects";
-import type { ClusterContext, Kind, KindSettings, RenderContext } from "../author/define-kind.ts";
+import type { Kind } from "../author/define-kind.ts";
+import type { ClusterContext, ImportedClass, RenderContext } from "../author/render-context.ts";
 import { amendChildren, amendedName } from "./amend-children.ts";
 import { compileWithHooks, refuseHooks } from "./compile-hooks.ts";
 import { freeFormNulls, withNulls } from "./free-form-nulls.ts";
@@ -11,6 +12,7 @@ import { keepOnly } from "./partial-tree.ts";
 import type { GuestRequest, Rendering, Selection, Verdict } from "./protocol.ts";
 import { notAllowed } from "./protocol.ts";
 import { beginRender, currentRender } from "./render-state.ts";
+import { resourceIn, resourceOf } from "./resources.ts";
 import { withoutVeleroMarks, withPruneGuards } from "./tool-labels.ts";
 import { uniqueMarksOf } from "./unique-marks.ts";
 
@@ -154,10 +156,11 @@ function contextOf(
   observed: Set<ApiObject>,
 ): RenderContext & ClusterContext {
   const { name, namespace, spec, config, uid = "", labels = {}, annotations = {} } = request;
-  const checkReads = (call: string, resource: string): void => {
-    const { reads }: KindSettings = kind;
-    if (reads?.some((entry) => (typeof entry === "string" ? entry : entry.resource) === resource)) return;
-    throw notAllowed(`${call} cannot read ${resource}. Add ${JSON.stringify(resource)} to the kind's reads.`);
+  const readable = (call: string, given: string | ImportedClass): ReturnType<typeof resourceOf> => {
+    const wanted = resourceOf(given);
+    if (kind.reads?.some((entry) => resourceOf(resourceIn(entry)).resource === wanted.resource)) return wanted;
+    const entry = given instanceof Function ? given.name : JSON.stringify(given);
+    throw notAllowed(`${call} cannot read ${wanted.resource}. Add ${entry} to the kind's reads.`);
   };
   const context: RenderContext & ClusterContext = {
     name,
@@ -177,12 +180,12 @@ function contextOf(
       observed.add(object);
       return observe(object, namespace) as never;
     },
-    lookup(resource, target, where) {
-      checkReads("lookup", resource);
-      return callHost("lookup", resource, target, where ?? null) as never;
+    lookup(given, target, where) {
+      const { resource, version } = readable("lookup", given);
+      return callHost("lookup", resource, target, where ?? null, version) as never;
     },
-    list(resource, options = {}) {
-      checkReads("list", resource);
+    list(given, options = {}) {
+      const { resource, version } = readable("list", given);
       // A selector that is overlooked, or has lost a label whose value is undefined, would select too much.
       if (
         typeof options !== "object" ||
@@ -191,7 +194,7 @@ function contextOf(
         throw new Error('list takes a resource and options, such as list("secrets", { selector: "team=shop" }).');
       }
       const selector = JSON.stringify(options.selector ?? "", (_, value) => value ?? null);
-      return callHost("list", resource, selector, options.namespace ?? null) as never;
+      return callHost("list", resource, selector, options.namespace ?? null, version) as never;
     },
   };
   // The build cannot see every use of these, so an older controller must not pass them off as empty.

@@ -2,18 +2,16 @@
 import { type JsonObject, type KubeClient, type KubernetesObject, memberAt, objectsAt, textAt } from "@slipway/objects";
 import { gainedRights, hasStatusCode } from "@slipway/objects/facts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
+import { isWorkloadResource } from "../definition/pod-rules.ts";
 
 export const podCreationRule: JsonObject = { apiGroups: [""], resources: ["pods"], verbs: ["create"] };
-
-const workloads =
-  /^(?:(?:daemonsets|deployments|replicasets|statefulsets)\.apps|(?:cron)?jobs\.batch|replicationcontrollers)$/;
 
 /** The role among `objects` of a kind that has workloads, unless it may create pods already. */
 export function findRoleWithoutPodRight(
   { metadata, spec }: KindDefinition,
   objects: readonly JsonObject[],
 ): JsonObject | undefined {
-  if (!spec.creates.some((each) => workloads.test(each))) return undefined;
+  if (!spec.creates.some(isWorkloadResource)) return undefined;
   const role = objects.find(
     (each) => each.kind === "ClusterRole" && textAt(each, "metadata", "name") === `slipway:kind:${metadata.name}`,
   );

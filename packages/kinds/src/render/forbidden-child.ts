@@ -1,5 +1,6 @@
 import { type Compiled, formatReference, type JsonObject, referenceOf, type Scope, textAt } from "@slipway/objects";
 import type { KindSpec } from "../definition/kind-definition.ts";
+import { isWorkloadResource } from "../definition/pod-rules.ts";
 
 /** Names a child with the line that has made it: `web-app.ts:12: Service/web`. */
 export function describeChild({ value, location, component }: Compiled): string {
@@ -34,8 +35,11 @@ export function* whyChildForbidden(
   const say = (fact: string): string => `${describeChild(child)}: ${fact}`;
   // Its name alone in `creates` would be refused again.
   const needsScope = namespace !== "" && scope === "Cluster" && !clusterCreates.includes(name);
+  const better = isWorkloadResource(name)
+    ? " Its class there also brings the rights on pods that a rollout needs."
+    : "";
   if (!creates.includes(name) && !needsScope)
-    yield say(`the kind may not create this. Add ${JSON.stringify(name)} to creates.`);
+    yield say(`the kind may not create this. Add ${JSON.stringify(name)} to creates.${better}`);
   if (namespace === "") {
     if (own === "" && scope === "Namespaced") yield say("a child of a cluster-scoped kind needs metadata.namespace.");
   } else if (needsScope || (scope !== "Cluster" && own !== "" && own !== namespace)) {

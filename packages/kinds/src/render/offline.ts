@@ -13,8 +13,8 @@ import {
 } from "@slipway/objects";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import { SecretValues } from "@slipway/objects/secrets";
-import { pluralOf } from "../author/settings.ts";
 import type { KindSpec } from "../definition/kind-definition.ts";
+import { pluralOf } from "../definition/plural.ts";
 import { admit, admitMember } from "../schema/admit.ts";
 import { SpecResolver } from "../schema/resolve-spec.ts";
 import { servedSchema } from "../schema/served-schema.ts";

@@ -68,6 +68,8 @@ export interface Lookup {
   readonly name: string;
   /** The namespace, if the render has named one. */
   readonly namespace?: string | undefined;
+  /** The version of the class that the render has named. Where that is not served, the preferred one is read. */
+  readonly version?: string | undefined;
   /** The selector in JSON, not yet checked. With one, this is a call of `list`, and `name` is empty. */
   readonly selector?: string | undefined;
 }

@@ -23,6 +23,8 @@ export type CustomCheck = (object: JsonObject) => CustomFindings;
 export interface DefinedKind {
   readonly group: string;
   readonly kind: string;
+  /** The name of the resource, if the definition has one. */
+  readonly plural?: string | undefined;
   readonly isNamespaced: boolean;
   /** Schemas of the versions that are served. */
   readonly versions: ReadonlyMap<string, JsonValue | undefined>;
@@ -147,7 +149,7 @@ function readCustomResourceDefinition(spec: JsonObject): DefinedKind | undefined
   const schemaOf = ({ schema }: JsonObject): JsonValue | undefined =>
     isJsonObject(schema) ? schema.openAPIV3Schema : undefined;
   const schemas = new Map(served.map((version) => [String(version.name), schemaOf(version)]));
-  return { group, kind, isNamespaced: scope === "Namespaced", versions: schemas };
+  return { group, kind, plural: pluralIn(names), isNamespaced: scope === "Namespaced", versions: schemas };
 }
 
 /** Reads an ApplicationDefinition, which holds the schema of `spec` as a string. */
@@ -157,7 +159,19 @@ function readApplicationDefinition({ application }: JsonObject): DefinedKind | u
   if (typeof kind !== "string" || typeof openAPISchema !== "string") return undefined;
   const spec = readJson(openAPISchema);
   const schema = spec && { type: "object", properties: { spec, status: preserved } };
-  return { group: "apps.cozystack.io", kind, isNamespaced: true, versions: new Map([["v1alpha1", schema]]) };
+  return {
+    group: "apps.cozystack.io",
+    kind,
+    plural: pluralIn(application),
+    isNamespaced: true,
+    versions: new Map([["v1alpha1", schema]]),
+  };
+}
+
+/** A plural becomes a right of a kind, so one that Kubernetes would refuse, such as `*`, counts as missing. */
+function pluralIn(names: JsonValue | undefined): string | undefined {
+  const plural = memberAt(names, "plural");
+  return typeof plural === "string" && /^[a-z][-a-z0-9]*$/.test(plural) ? plural : undefined;
 }
 
 const preserved: JsonObject = { type: "object", "x-kubernetes-preserve-unknown-fields": true };

@@ -13,14 +13,17 @@ export interface ClusterAccess {
 
 /** Reads what a render asks for from a cluster. */
 export function clusterObjectSource({ client, kinds, signal, onRead }: ClusterAccess): ObjectSource {
-  const served = (name: string): ApiResource | undefined => kinds.find((each) => resourceName(each) === name);
+  const served = (name: string, version?: string): ApiResource | undefined => {
+    const versions = kinds.filter((each) => resourceName(each) === name);
+    return versions.find((each) => each.version === version) ?? versions[0];
+  };
   return {
     scopeOf(name) {
       const resource = served(name);
       return resource === undefined ? "not served" : resource.namespaced ? "Namespaced" : "Cluster";
     },
     async find({ lookup, namespace, selector }, onBytes) {
-      const { group, version, kind } = served(lookup.resource) as ApiResource; // only a served resource is selected
+      const { group, version, kind } = served(lookup.resource, lookup.version) as ApiResource; // only a served resource is selected
       const ref = { group, version, kind, namespace, name: lookup.name };
       onRead?.(ref, selector);
       if (selector === undefined) return [(await client.get(ref, { signal })) ?? []].flat();

@@ -1,6 +1,7 @@
 /** What `slipway import` needs to pack a chart and to try it as a kind would. Not part of the public surface. */
-export { pluralOf } from "../../author/settings.ts";
+
 export { compressCode } from "../../definition/packed-code.ts";
+export { pluralOf } from "../../definition/plural.ts";
 export { capabilitiesOf } from "../../render/capabilities.ts";
 export type { ChartOutput } from "../../render/chart-read.ts";
 export { type ChartFiles, pathInChart, unpackChart, writeTar } from "./chart-files.ts";

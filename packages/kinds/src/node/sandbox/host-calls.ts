@@ -118,9 +118,14 @@ function instanceCalls(input: RenderInput, effects: RenderSideEffects): Instance
       }
       throw new Error("The chart has not been rendered yet.");
     },
-    lookup: (resource, name, where) => answer("lookup", { resource, name }, where).object,
-    list: (resource, selector, where) =>
-      answer("list", { resource, name: "", selector: JSON.stringify(JSON.parse(selector)) }, where).items ?? [],
+    lookup: (resource, name, where, version) =>
+      answer("lookup", { resource, name, ...inVersion(version) }, where).object,
+    list: (resource, selector, where, version) =>
+      answer(
+        "list",
+        { resource, name: "", ...inVersion(version), selector: JSON.stringify(JSON.parse(selector)) },
+        where,
+      ).items ?? [],
   };
 
   function read(question: Question): readonly KubernetesObject[] {
@@ -132,7 +137,7 @@ function instanceCalls(input: RenderInput, effects: RenderSideEffects): Instance
   }
 
   function answer(call: "lookup" | "list", wanted: Lookup, where: string | null): LookupAnswer {
-    const { resource, name, selector } = wanted;
+    const { resource, name, selector, version } = wanted;
     const isName = (text: unknown): boolean =>
       typeof text === "string" && text.isWellFormed() && /^(?!\.\.?$)[^/%]{1,253}$/.test(text);
     if (![resource, where ?? "default", ...(call === "lookup" ? [name] : [])].every(isName)) {
@@ -149,12 +154,21 @@ function instanceCalls(input: RenderInput, effects: RenderSideEffects): Instance
     const namespace = where === null || (where === own && fixedNamespaces.length === 0) ? undefined : where;
     const known = input.lookups.find(
       (each) =>
-        each.resource === resource && each.name === name && each.namespace === namespace && each.selector === selector,
+        each.resource === resource &&
+        each.name === name &&
+        each.namespace === namespace &&
+        each.selector === selector &&
+        each.version === version,
     );
     if (known !== undefined) return known;
     effects.needs ??= namespace === undefined ? wanted : { ...wanted, namespace };
     throw new Error("The object has not been read yet.");
   }
+}
+
+/** A read without a version has no such field, because stored digests were made of its fields. */
+function inVersion(version: unknown): Pick<Lookup, "version"> {
+  return typeof version === "string" ? { version } : {};
 }
 
 function chartQuestion(digest: string, helmRelease: ChartRelease): Question {

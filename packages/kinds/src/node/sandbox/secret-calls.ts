@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { createHash, randomBytes, randomInt } from "node:crypto";
 import type { JsonObject, JsonValue } from "@slipway/objects";
-import type { SecretOptions } from "../../author/define-kind.ts";
+import type { SecretOptions } from "../../author/render-context.ts";
 import { secretPlaceholderFor } from "../../render/placeholder.ts";
 import type { RenderInput } from "../../render/renderer.ts";
 import { secretEntryOfKey } from "../../render/secret-keys.ts";

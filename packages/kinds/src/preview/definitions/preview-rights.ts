@@ -6,6 +6,7 @@ import { gainedRights } from "@slipway/objects/facts";
 import { authorsRulesIn } from "../../author/rbac.ts";
 import type { KindDefinition } from "../../definition/kind-definition.ts";
 import { formatKey, listSome } from "../../definition/names.ts";
+import { podRulesFor } from "../../definition/pod-rules.ts";
 import type { Revision } from "../../definition/revision.ts";
 import { droppedRights, rightsOf } from "../../definition/rights.ts";
 import type { KindState } from "../../instances/cache/running-kind.ts";
@@ -84,8 +85,10 @@ export async function warnOfDroppedRules(
   );
   if (role === undefined) return [];
   const live = await client.get(refOf(role), { signal }).catch(ifForbidden(() => undefined));
-  // The right to dry-run pods comes and goes with the workloads, and no code needs it.
-  return gainedRights([role, { rules: [podCreationRule] }], [{ rules: authorsRulesIn(live, definition.spec) }]).map(
+  // The rights on pods come and go with the workloads, and no code needs them.
+  const dropsStatefulSets = gainedRights([role], [live ?? {}]).some((right) => right.endsWith(" statefulsets.apps"));
+  const ofWorkloads = dropsStatefulSets ? podRulesFor(["statefulsets.apps"]) : [podCreationRule];
+  return gainedRights([role, { rules: ofWorkloads }], [{ rules: authorsRulesIn(live, definition.spec) }]).map(
     (right) =>
       `\`rules\` no longer lets it ${right}, which reaches all instances at once. If earlier code needs that right, drop it in a later release.`,
   );

@@ -5,6 +5,8 @@ import type * as core_v1 from "./core-v1.js";
 import type * as meta_v1 from "./meta-v1.js";
 
 export class StatefulSet extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "apps", version: "v1", plural: "statefulsets" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: StatefulSetProps & { readonly metadata: ApiObjectMetadata; readonly status?: StatefulSetStatus };
 
@@ -14,6 +16,8 @@ export class StatefulSet extends ApiObject {
 }
 
 export class ReplicaSet extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "apps", version: "v1", plural: "replicasets" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: ReplicaSetProps & { readonly metadata: ApiObjectMetadata; readonly status?: ReplicaSetStatus };
 
@@ -23,6 +27,8 @@ export class ReplicaSet extends ApiObject {
 }
 
 export class Deployment extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "apps", version: "v1", plural: "deployments" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: DeploymentProps & { readonly metadata: ApiObjectMetadata; readonly status?: DeploymentStatus };
 
@@ -32,6 +38,8 @@ export class Deployment extends ApiObject {
 }
 
 export class DaemonSet extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "apps", version: "v1", plural: "daemonsets" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: DaemonSetProps & { readonly metadata: ApiObjectMetadata; readonly status?: DaemonSetStatus };
 
@@ -41,6 +49,8 @@ export class DaemonSet extends ApiObject {
 }
 
 export class ControllerRevision extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "apps", version: "v1", plural: "controllerrevisions" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: ControllerRevisionProps & { readonly metadata: ApiObjectMetadata };
 

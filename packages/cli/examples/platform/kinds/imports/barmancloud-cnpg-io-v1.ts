@@ -3,6 +3,8 @@ import { ApiObject, type ApiObjectMetadata } from "slipway/core";
 import type { Construct } from "constructs";
 
 export class ObjectStore extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "barmancloud.cnpg.io", version: "v1", plural: "objectstores" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: ObjectStoreProps & { readonly metadata: ApiObjectMetadata; readonly status?: {
     readonly serverRecoveryWindow?: { readonly [key: string]: {

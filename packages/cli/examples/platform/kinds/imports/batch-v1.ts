@@ -6,6 +6,8 @@ import type * as meta_v1 from "./meta-v1.js";
 import type * as scheduling_v1alpha3 from "./scheduling-v1alpha3.js";
 
 export class Job extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "batch", version: "v1", plural: "jobs" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: JobProps & { readonly metadata: ApiObjectMetadata; readonly status?: JobStatus };
 
@@ -15,6 +17,8 @@ export class Job extends ApiObject {
 }
 
 export class CronJob extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "batch", version: "v1", plural: "cronjobs" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: CronJobProps & { readonly metadata: ApiObjectMetadata; readonly status?: CronJobStatus };
 

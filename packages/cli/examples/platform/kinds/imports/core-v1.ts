@@ -4,6 +4,8 @@ import type { Construct } from "constructs";
 import type * as meta_v1 from "./meta-v1.js";
 
 export class Service extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "services" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: ServiceProps & { readonly metadata: ApiObjectMetadata; readonly status?: ServiceStatus };
 
@@ -13,6 +15,8 @@ export class Service extends ApiObject {
 }
 
 export class ServiceAccount extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "serviceaccounts" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: ServiceAccountProps & { readonly metadata: ApiObjectMetadata };
 
@@ -22,6 +26,8 @@ export class ServiceAccount extends ApiObject {
 }
 
 export class Secret extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "secrets" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: SecretProps & { readonly metadata: ApiObjectMetadata };
 
@@ -31,6 +37,8 @@ export class Secret extends ApiObject {
 }
 
 export class ResourceQuota extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "resourcequotas" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: ResourceQuotaProps & { readonly metadata: ApiObjectMetadata; readonly status?: ResourceQuotaStatus };
 
@@ -40,6 +48,8 @@ export class ResourceQuota extends ApiObject {
 }
 
 export class ReplicationController extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "replicationcontrollers" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: ReplicationControllerProps & { readonly metadata: ApiObjectMetadata; readonly status?: ReplicationControllerStatus };
 
@@ -49,6 +59,8 @@ export class ReplicationController extends ApiObject {
 }
 
 export class PodTemplate extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "podtemplates" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: PodTemplateProps & { readonly metadata: ApiObjectMetadata };
 
@@ -58,6 +70,8 @@ export class PodTemplate extends ApiObject {
 }
 
 export class Pod extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "pods" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: PodProps & { readonly metadata: ApiObjectMetadata; readonly status?: PodStatus };
 
@@ -67,6 +81,8 @@ export class Pod extends ApiObject {
 }
 
 export class PersistentVolume extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "persistentvolumes" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: PersistentVolumeProps & { readonly metadata: ApiObjectMetadata; readonly status?: PersistentVolumeStatus };
 
@@ -76,6 +92,8 @@ export class PersistentVolume extends ApiObject {
 }
 
 export class PersistentVolumeClaim extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "persistentvolumeclaims" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: PersistentVolumeClaimProps & { readonly metadata: ApiObjectMetadata; readonly status?: PersistentVolumeClaimStatus };
 
@@ -85,6 +103,8 @@ export class PersistentVolumeClaim extends ApiObject {
 }
 
 export class Node extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "nodes" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: NodeProps & { readonly metadata: ApiObjectMetadata; readonly status?: NodeStatus };
 
@@ -94,6 +114,8 @@ export class Node extends ApiObject {
 }
 
 export class Namespace extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "namespaces" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: NamespaceProps & { readonly metadata: ApiObjectMetadata; readonly status?: NamespaceStatus };
 
@@ -103,6 +125,8 @@ export class Namespace extends ApiObject {
 }
 
 export class LimitRange extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "limitranges" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: LimitRangeProps & { readonly metadata: ApiObjectMetadata };
 
@@ -112,6 +136,8 @@ export class LimitRange extends ApiObject {
 }
 
 export class Event extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "events" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: EventProps & { readonly metadata: ApiObjectMetadata };
 
@@ -121,6 +147,8 @@ export class Event extends ApiObject {
 }
 
 export class Endpoints extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "endpoints" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: EndpointsProps & { readonly metadata: ApiObjectMetadata };
 
@@ -130,6 +158,8 @@ export class Endpoints extends ApiObject {
 }
 
 export class ConfigMap extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "configmaps" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: ConfigMapProps & { readonly metadata: ApiObjectMetadata };
 
@@ -139,6 +169,8 @@ export class ConfigMap extends ApiObject {
 }
 
 export class Binding extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "", version: "v1", plural: "bindings" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: BindingProps & { readonly metadata: ApiObjectMetadata };
 

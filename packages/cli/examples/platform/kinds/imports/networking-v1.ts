@@ -5,6 +5,8 @@ import type * as core_v1 from "./core-v1.js";
 import type * as meta_v1 from "./meta-v1.js";
 
 export class ServiceCIDR extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "networking.k8s.io", version: "v1", plural: "servicecidrs" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: ServiceCIDRProps & { readonly metadata: ApiObjectMetadata; readonly status?: ServiceCIDRStatus };
 
@@ -14,6 +16,8 @@ export class ServiceCIDR extends ApiObject {
 }
 
 export class NetworkPolicy extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "networking.k8s.io", version: "v1", plural: "networkpolicies" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: NetworkPolicyProps & { readonly metadata: ApiObjectMetadata };
 
@@ -23,6 +27,8 @@ export class NetworkPolicy extends ApiObject {
 }
 
 export class IPAddress extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "networking.k8s.io", version: "v1", plural: "ipaddresses" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: IPAddressProps & { readonly metadata: ApiObjectMetadata };
 
@@ -32,6 +38,8 @@ export class IPAddress extends ApiObject {
 }
 
 export class Ingress extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "networking.k8s.io", version: "v1", plural: "ingresses" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: IngressProps & { readonly metadata: ApiObjectMetadata; readonly status?: IngressStatus };
 
@@ -41,6 +49,8 @@ export class Ingress extends ApiObject {
 }
 
 export class IngressClass extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "networking.k8s.io", version: "v1", plural: "ingressclasses" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: IngressClassProps & { readonly metadata: ApiObjectMetadata };
 

@@ -4,6 +4,8 @@ import type { Construct } from "constructs";
 
 /** One memcached server. It has no password, and a restart empties it. */
 export class Cache extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "platform.example", version: "v1", plural: "caches" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: CacheProps & { readonly metadata: ApiObjectMetadata; readonly status?: {
     /** What the last change of revision has done to this instance. */
@@ -13,6 +15,7 @@ export class Cache extends ApiObject {
       readonly rollout?: string;
       readonly replicasPath?: string;
       readonly specHash?: string;
+      readonly move?: { readonly [key: string]: unknown };
       readonly tree?: { readonly [key: string]: unknown };
     };
     readonly address?: string;
@@ -38,6 +41,7 @@ export class Cache extends ApiObject {
       readonly charts?: string;
       readonly findings?: { readonly [key: string]: unknown };
       readonly actions?: { readonly [key: string]: unknown };
+      readonly failingPod?: { readonly [key: string]: unknown };
     };
   } };
 
@@ -60,6 +64,8 @@ export interface CacheProps {
 
 /** One PostgreSQL server with scheduled dumps. It is not replicated. */
 export class Database extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "platform.example", version: "v1", plural: "databases" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: DatabaseProps & { readonly metadata: ApiObjectMetadata; readonly status?: {
     /** What the last change of revision has done to this instance. */
@@ -69,6 +75,7 @@ export class Database extends ApiObject {
       readonly rollout?: string;
       readonly replicasPath?: string;
       readonly specHash?: string;
+      readonly move?: { readonly [key: string]: unknown };
       readonly tree?: { readonly [key: string]: unknown };
     };
     readonly host?: string;
@@ -97,6 +104,7 @@ export class Database extends ApiObject {
       readonly charts?: string;
       readonly findings?: { readonly [key: string]: unknown };
       readonly actions?: { readonly [key: string]: unknown };
+      readonly failingPod?: { readonly [key: string]: unknown };
     };
   } };
 
@@ -150,6 +158,8 @@ export interface DatabaseProps {
 
 /** A stateless web server behind a Service. It keeps no files. */
 export class WebApp extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "platform.example", version: "v1", plural: "webapps" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: WebAppProps & { readonly metadata: ApiObjectMetadata; readonly status?: {
     /** What the last change of revision has done to this instance. */
@@ -159,6 +169,7 @@ export class WebApp extends ApiObject {
       readonly rollout?: string;
       readonly replicasPath?: string;
       readonly specHash?: string;
+      readonly move?: { readonly [key: string]: unknown };
       readonly tree?: { readonly [key: string]: unknown };
     };
     readonly url?: string;
@@ -184,6 +195,7 @@ export class WebApp extends ApiObject {
       readonly charts?: string;
       readonly findings?: { readonly [key: string]: unknown };
       readonly actions?: { readonly [key: string]: unknown };
+      readonly failingPod?: { readonly [key: string]: unknown };
     };
   } };
 
@@ -284,6 +296,8 @@ export interface WebAppProps {
 
 /** A WebApp with a Database or a DatabaseCluster, which is migrated before each release. */
 export class Site extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "platform.example", version: "v1", plural: "sites" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: SiteProps & { readonly metadata: ApiObjectMetadata; readonly status?: {
     /** What the last change of revision has done to this instance. */
@@ -293,6 +307,7 @@ export class Site extends ApiObject {
       readonly rollout?: string;
       readonly replicasPath?: string;
       readonly specHash?: string;
+      readonly move?: { readonly [key: string]: unknown };
       readonly tree?: { readonly [key: string]: unknown };
     };
     readonly url?: string;
@@ -322,6 +337,7 @@ export class Site extends ApiObject {
       readonly charts?: string;
       readonly findings?: { readonly [key: string]: unknown };
       readonly actions?: { readonly [key: string]: unknown };
+      readonly failingPod?: { readonly [key: string]: unknown };
     };
   } };
 
@@ -531,6 +547,8 @@ export interface SiteProps {
 
 /** Replicated PostgreSQL with failover and continuous backups. */
 export class DatabaseCluster extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "platform.example", version: "v1", plural: "databaseclusters" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: DatabaseClusterProps & { readonly metadata: ApiObjectMetadata; readonly status?: {
     /** What the last change of revision has done to this instance. */
@@ -540,6 +558,7 @@ export class DatabaseCluster extends ApiObject {
       readonly rollout?: string;
       readonly replicasPath?: string;
       readonly specHash?: string;
+      readonly move?: { readonly [key: string]: unknown };
       readonly tree?: { readonly [key: string]: unknown };
     };
     readonly host?: string;
@@ -569,6 +588,7 @@ export class DatabaseCluster extends ApiObject {
       readonly charts?: string;
       readonly findings?: { readonly [key: string]: unknown };
       readonly actions?: { readonly [key: string]: unknown };
+      readonly failingPod?: { readonly [key: string]: unknown };
     };
   } };
 

@@ -4,6 +4,8 @@ import type { Construct } from "constructs";
 import type * as meta_v1 from "./meta-v1.js";
 
 export class PodDisruptionBudget extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "policy", version: "v1", plural: "poddisruptionbudgets" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: PodDisruptionBudgetProps & { readonly metadata: ApiObjectMetadata; readonly status?: PodDisruptionBudgetStatus };
 

@@ -3,6 +3,8 @@ import { ApiObject, type ApiObjectMetadata } from "slipway/core";
 import type { Construct } from "constructs";
 
 export class Cluster extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "postgresql.cnpg.io", version: "v1", plural: "clusters" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: ClusterProps & { readonly metadata: ApiObjectMetadata; readonly status?: {
     readonly phase?: string;
@@ -44,6 +46,8 @@ export interface ClusterProps {
 }
 
 export class Backup extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "postgresql.cnpg.io", version: "v1", plural: "backups" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: BackupProps & { readonly metadata: ApiObjectMetadata; readonly status?: {
     readonly phase?: string;
@@ -70,6 +74,8 @@ export interface BackupProps {
 }
 
 export class ScheduledBackup extends ApiObject {
+  /** What this class stands for in a kind's `creates`, `reads` and `lookup`. */
+  static readonly "~resource" = { group: "postgresql.cnpg.io", version: "v1", plural: "scheduledbackups" };
   /** Only a type: what `observed` returns for this object in a kind. */
   declare readonly "~observed"?: ScheduledBackupProps & { readonly metadata: ApiObjectMetadata; readonly status?: {
     readonly lastCheckTime?: string;
