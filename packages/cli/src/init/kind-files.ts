@@ -13,8 +13,7 @@ export default defineKind({
     port: z.int().min(1).max(65535).default(8080),
   }),
   status: z.object({ address: z.string().optional() }),
-  creates: ["deployments.apps", "services", "secrets"],
-  rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["create"] }], // to dry-run a pod before a rollout
+  creates: [Deployment, Service, Secret],
   // Each wave of a rollout must stay ready this long, which catches pods that fail soon after their start.
   // An instance that a release breaks returns to the earlier code. Turn that off if pods migrate data as they start, which Slipway cannot see.
   rollout: { minReadySeconds: 30, returnOnFailure: true },

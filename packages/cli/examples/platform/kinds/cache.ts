@@ -2,7 +2,9 @@
 import { JsonPatch } from "slipway/core";
 import { defineKind, verify } from "slipway/kinds";
 import * as z from "zod";
+import { StatefulSet } from "./imports/apps-v1.ts";
 import { Job } from "./imports/batch-v1.ts";
+import { Service } from "./imports/core-v1.ts";
 import { Memcached } from "./imports/memcached.ts";
 import { nameOfAtMost } from "./lib/name.ts";
 import { fixedUserIds, restricted } from "./lib/restricted.ts";
@@ -23,9 +25,7 @@ export default defineKind({
   config: z.object({ fixedUserIds }),
   status: z.object({ address: z.string().optional() }),
   columns: { Megabytes: ".spec.megabytes", Address: ".status.address" },
-  creates: ["jobs.batch", "services", "statefulsets.apps"],
-  // The check before a rollout dry-runs a pod, and an undo or a return replaces a broken one.
-  rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["create", "delete"] }],
+  creates: [Job, Service, StatefulSet],
   rollout: { minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, spec: { megabytes }, config }) {
     const memcached = new Memcached(chart, "memcached", { values: { replicas: 1, memory: megabytes } });

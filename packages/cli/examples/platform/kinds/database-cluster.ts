@@ -5,9 +5,10 @@ import * as z from "zod";
 import { archiveName, backupStore, barman, isRecent, plugin, restorableTimes, storeSpec } from "./cluster/archive.ts";
 import { checkJob, closeJob, imageJob, moveJob } from "./cluster/jobs.ts";
 import { serverSettings } from "./cluster/servers.ts";
+import { StatefulSet } from "./imports/apps-v1.ts";
 import { ObjectStore } from "./imports/barmancloud-cnpg-io-v1.ts";
 import { CronJob, Job } from "./imports/batch-v1.ts";
-import { Secret } from "./imports/core-v1.ts";
+import { PersistentVolumeClaim, Secret } from "./imports/core-v1.ts";
 import { Backup, Cluster, ScheduledBackup } from "./imports/postgresql-cnpg-io-v1.ts";
 import { nameOfAtMost } from "./lib/name.ts";
 import { refuseOldClaims } from "./lib/same-data.ts";
@@ -33,17 +34,9 @@ export default defineKind({
   }),
   status: z.object({ host: text, secret: text, archive: text, restorableFrom: text, restorableUntil: text }),
   columns: { Version: ".spec.version", Archive: ".status.archive", Restorable: ".status.restorableUntil" },
-  creates: [
-    "backups.postgresql.cnpg.io",
-    "clusters.postgresql.cnpg.io",
-    "cronjobs.batch",
-    "jobs.batch",
-    "objectstores.barmancloud.cnpg.io",
-    "scheduledbackups.postgresql.cnpg.io",
-    "secrets",
-  ],
-  reads: ["persistentvolumeclaims", "statefulsets.apps"],
-  holdsData: ["clusters.postgresql.cnpg.io"],
+  creates: [Backup, Cluster, CronJob, Job, ObjectStore, ScheduledBackup, Secret],
+  reads: [PersistentVolumeClaim, StatefulSet],
+  holdsData: [Cluster],
   protectedBy: "spec.deletionProtection",
   credentials: ["credentials"],
   // A return cannot see what a server has changed in its data, such as their format or a stored setting.
@@ -131,7 +124,7 @@ export default defineKind({
     const lost = !observed(cluster) && observed(checks)?.metadata.annotations?.archive;
     if (lost) throw new Error(`The Cluster ${name} is gone. Order a new instance with restore.archive: ${lost}.`);
     if (!observed(cluster))
-      refuseOldClaims(name, namespace, list("persistentvolumeclaims", { selector: { "cnpg.io/cluster": name } }));
+      refuseOldClaims(name, namespace, list(PersistentVolumeClaim, { selector: { "cnpg.io/cluster": name } }));
     readyWhen(checks, (live) => isRecent(live) || "no check has reached the object store for 15 minutes");
     const check = new Job(chart, "check", { metadata: named("check"), spec: checkJob(server) });
     hook(check, "post-install", "post-upgrade");
@@ -139,7 +132,7 @@ export default defineKind({
     // The operator would wait for a server whose image is missing, even after an undo.
     hook(new Job(chart, "image", { metadata: named("image"), spec: imageJob(server) }), "pre-upgrade");
     if (spec.moveFrom !== undefined) {
-      const move = moveJob(server, spec.moveFrom, lookup("statefulsets.apps", spec.moveFrom));
+      const move = moveJob(server, spec.moveFrom, lookup(StatefulSet, spec.moveFrom));
       hook(new Job(chart, "move", { metadata: named("move"), spec: move }), "post-install");
     }
 

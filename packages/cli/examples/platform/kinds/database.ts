@@ -26,10 +26,8 @@ export default defineKind({
   }),
   status: z.object({ host: z.string(), secret: z.string(), dumps: z.string(), lastDump: z.string() }).partial(),
   columns: { Version: ".spec.version", Host: ".status.host", Dumped: ".status.lastDump" },
-  creates: ["cronjobs.batch", "jobs.batch", "persistentvolumeclaims", "secrets", "services", "statefulsets.apps"],
-  reads: ["statefulsets.apps"], // a restore runs beside the server whose dumps it reads
-  // The check before a rollout dry-runs a pod, and an undo or a return replaces a broken one.
-  rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["create", "delete"] }],
+  creates: [CronJob, Job, PersistentVolumeClaim, Secret, Service, StatefulSet],
+  reads: [StatefulSet], // a restore runs beside the server whose dumps it reads
   credentials: ["credentials"],
   // A return cannot see what a server has changed in its data, such as their format or a stored setting.
   rollout: { minReadySeconds: 30, returnOnFailure: true },
@@ -86,7 +84,7 @@ export default defineKind({
     if (spec.restore !== undefined) {
       const { claim: claimName, file } = spec.restore;
       const source = /^(.+)-dumps$/.exec(claimName)?.[1];
-      const isMounted = source === name || (source !== undefined && lookup("statefulsets.apps", source) !== undefined);
+      const isMounted = source === name || (source !== undefined && lookup(StatefulSet, source) !== undefined);
       const job = restoreJob(server, { claimName, server: isMounted ? source : undefined }, file);
       hook(new Job(chart, "restore", { metadata: { name: `${name}-restore` }, spec: job }), "post-install");
     }

@@ -41,15 +41,8 @@ export default defineKind({
   protectedBy: "spec.databaseCluster.deletionProtection",
   status: z.object({ url: text, migration: text, archive: text, restorableFrom: text, restorableUntil: text }),
   columns: { Image: ".spec.image", URL: ".status.url" },
-  creates: [
-    "caches.platform.example",
-    "databaseclusters.platform.example",
-    "databases.platform.example",
-    "jobs.batch",
-    "webapps.platform.example",
-  ],
-  reads: ["jobs.batch"],
-  rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["create"] }], // to dry-run a pod before a rollout
+  creates: [Cache, DatabaseCluster, Database, Job, WebApp],
+  reads: [Job],
   // A Site that a release breaks returns to the earlier code, unless a changed migration has run. Slipway cannot see pods that migrate as they start.
   rollout: { minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, namespace, spec, observed, lookup }) {
@@ -72,7 +65,7 @@ export default defineKind({
     const web = new WebApp(chart, "web", { metadata: { name }, spec: settings });
     const site = { name, namespace, used: observed(web)?.spec.envFrom };
     if (cluster) checkCluster(site, observed(cluster) !== undefined, databaseCluster.moveFrom);
-    else checkDatabase(site, lookup("jobs.batch", `${name}-pg-move`));
+    else checkDatabase(site, lookup(Job, `${name}-pg-move`));
     const { archive, restorableFrom, restorableUntil } = (cluster && observed(cluster)?.status) ?? {};
     const status = { url: observed(web)?.status?.url, archive, restorableFrom, restorableUntil };
     const services = cache ? [database, cache] : [database];

@@ -4,7 +4,7 @@ import * as z from "zod";
 import { Deployment } from "./imports/apps-v1.ts";
 import { HorizontalPodAutoscaler } from "./imports/autoscaling-v2.ts";
 import { Job } from "./imports/batch-v1.ts";
-import { type Container, Service } from "./imports/core-v1.ts";
+import { ConfigMap, type Container, Secret, Service } from "./imports/core-v1.ts";
 import { Ingress } from "./imports/networking-v1.ts";
 import { PodDisruptionBudget } from "./imports/policy-v1.ts";
 import { containerOf, withVariable } from "./lib/container.ts";
@@ -36,16 +36,15 @@ export default defineKind({
   status: z.object({ url: z.string().optional() }),
   columns: { Image: ".spec.image", URL: ".status.url" },
   creates: [
-    "deployments.apps",
-    "horizontalpodautoscalers.autoscaling",
-    "httproutes.gateway.networking.k8s.io",
-    "ingresses.networking.k8s.io",
-    "jobs.batch",
-    "poddisruptionbudgets.policy",
-    "services",
+    Deployment,
+    HorizontalPodAutoscaler,
+    "httproutes.gateway.networking.k8s.io", // by name, since the Gateway API is not imported
+    Ingress,
+    Job,
+    PodDisruptionBudget,
+    Service,
   ],
-  reads: ["configmaps", "secrets"], // so that a change of the tenant's own settings restarts the pods
-  rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["create"] }], // to dry-run a pod before a rollout
+  reads: [ConfigMap, Secret], // so that a change of the tenant's own settings restarts the pods
   // An instance that a release breaks returns to the earlier code. Turn that off if pods migrate data as they start, which Slipway cannot see.
   rollout: { minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, namespace, spec, config }) {
