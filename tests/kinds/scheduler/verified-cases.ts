@@ -53,6 +53,19 @@ export const verifiedCases = Object.entries<History>({
     verified: [],
     steps: [app(1, { verifier: "broken" }), ...rests(0, 1, 0), app(2, { verifier: "broken" }), ...rests(0, 2, 0)],
   },
+  "the passes of a release that one tree still lacks do not count for the next": {
+    ...shops,
+    steps: [
+      trouble(0, "has no result"),
+      commit({ Front: { version: 1, ...leaks }, Shop: code(1) }),
+      ...rests("0 0 0", "0 1 1", "0 1 1"),
+      { do: "window", namespace: "lab", opensInMinutes: 4_000 },
+      trouble(0, "fails"),
+      commit({ Shop: code(2, fails) }),
+      { do: "rest" },
+      { do: "expect", versions: { [keyOf(2)]: "0 1 1" } },
+    ],
+  },
   "a change of the verification alone is tried in one tree": {
     ...apps,
     steps: [app(1, { image: 0, verifier: "broken" }), ...rests(0, 1, 0)],

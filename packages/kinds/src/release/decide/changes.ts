@@ -1,7 +1,7 @@
 /** A revision changes instances in different ways. One tree tries each of those changes before a turn has several trees with it. */
 
 import { type InstanceEffects, isUnderWay } from "../stored/kind.ts";
-import type { Release } from "./release.ts";
+import { kindsOnTrial, type Release } from "./release.ts";
 import type { BehindStanding, Standing } from "./standing.ts";
 import { hasMoved, type Member } from "./trees.ts";
 import { isRoundPassed, verificationsThatAre } from "./verification-rounds.ts";
@@ -25,8 +25,8 @@ export function idleChangesIn({ target }: BehindStanding): InstanceEffects["idle
 }
 
 /** The changes that have passed in some tree of the release. */
-export function triedChangesIn({ activeKinds }: Release, all: readonly Standing[]): ReadonlySet<string> {
-  const tried = new Set(activeKinds.flatMap(({ state }) => state.triedChanges ?? []));
+export function triedChangesIn(release: Release, all: readonly Standing[]): ReadonlySet<string> {
+  const tried = new Set(kindsOnTrial(release).flatMap(({ state }) => state.triedChanges ?? []));
   const passed = new Set<InstanceEffects | undefined>(); // most instances share theirs
   for (const { is, round, members } of all) {
     if (is !== "updated") continue;

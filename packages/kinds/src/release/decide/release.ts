@@ -119,3 +119,11 @@ function storedReturnsOf(kinds: readonly Kind[], snapshot: SchedulerSnapshot): T
   }
   return returns;
 }
+
+/**
+ * The kinds whose stored passes count for a release. A stable kind is active while a tree still lacks it, and its passes are those
+ * of an earlier release, which say nothing about new code.
+ */
+export function kindsOnTrial({ activeKinds }: Release): readonly Kind[] {
+  return activeKinds.some(isUnderWay) ? activeKinds.filter(isUnderWay) : activeKinds;
+}

@@ -5,7 +5,7 @@ import { type VerificationRequest, verificationResultFor } from "../../record/ve
 import { type InstanceEffects, isUnderWay, needsProof } from "../stored/kind.ts";
 import { isUnproven } from "../stored/revisions.ts";
 import { hasUnprovenChange, isAffected, isExcused, lastChangeOf, releaseAnswersFor } from "./blame.ts";
-import type { Release } from "./release.ts";
+import { kindsOnTrial, type Release } from "./release.ts";
 import type { TreeTarget } from "./target.ts";
 import { hasMoved, isDown, type Member, type Tree } from "./trees.ts";
 import {
@@ -130,13 +130,14 @@ export function begunRoundsOf(tree: Tree, { kinds }: Release): readonly Round[] 
 /** `resume` does without a verification that has stopped the release although it had failed before. */
 function runnable(
   verifications: readonly MemberVerification[],
-  { activeKinds, snapshot }: Release,
+  release: Release,
 ): readonly MemberVerification[] {
+  const { activeKinds, snapshot } = release;
   const waived = activeKinds
     .flatMap((kind) => snapshot.forest.membersOf(kind, kind.state.excused ?? []))
     .flatMap(({ tree }) => (isExcused(tree) ? verificationsIn(tree) : []))
     .filter(({ before, after }) => before?.failure !== undefined && after?.failure !== undefined)
-    .filter(({ id }) => !activeKinds.some(({ state }) => state.verified?.includes(id)));
+    .filter(({ id }) => !kindsOnTrial(release).some(({ state }) => state.verified?.includes(id)));
   return verifications.filter(
     ({ id, member: { instance } }) => instance.isActive && instance.isReady && !waived.some((each) => each.id === id),
   );

@@ -5,7 +5,7 @@ import { needsProof } from "../stored/kind.ts";
 import { isExcused, isFailing } from "./blame.ts";
 import { triedChangesIn } from "./changes.ts";
 import { roundAfterReturn } from "./recovery.ts";
-import type { Release } from "./release.ts";
+import { kindsOnTrial, type Release } from "./release.ts";
 import type { BehindStanding, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
 import { hasMoved, isDown, type Member } from "./trees.ts";
@@ -101,7 +101,7 @@ function chooseByResults(
 
 /** The ids of the verifications that have passed in some tree of the release, before its move or afterwards. */
 export function passedVerificationsIn(release: Release, all: Standings): ReadonlySet<string> {
-  const verified = new Set(release.activeKinds.flatMap(({ state }) => state.verified ?? []));
+  const verified = new Set(kindsOnTrial(release).flatMap(({ state }) => state.verified ?? []));
   for (const { round } of all) {
     if (round === undefined) continue;
     const earlier = round.verifications.filter((each) => isPassingResult(each.before) && ranFor(release, each));
@@ -110,9 +110,12 @@ export function passedVerificationsIn(release: Release, all: Standings): Readonl
   return verified;
 }
 
-/** Whether its last run before a move was for this release, and not for one that a fix has replaced. */
-function ranFor({ kinds }: Release, { before }: MemberVerification): boolean {
-  return before?.target?.every((revision) => kinds.some(({ latest }) => latest === revision)) === true;
+/** Whether its last run before a move was for this release, and not for one that is complete or that a fix has replaced. */
+function ranFor(release: Release, { before }: MemberVerification): boolean {
+  const target = before?.target;
+  if (!target?.every((revision) => release.kinds.some(({ latest }) => latest === revision))) return false;
+  // The run after a return has an empty target.
+  return target.length === 0 || kindsOnTrial(release).some(({ latest }) => target.includes(latest));
 }
 
 /** Whether a verification has failed before a move, and no instance has a pass of it from any release. */
