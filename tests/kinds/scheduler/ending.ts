@@ -5,6 +5,12 @@ import { gateOf, isPaused, publishedCodes, rootOf } from "./view.ts";
 
 /** Every history ends alike: all obstacles go, bad code is fixed, and the operator passes the gates that the definitions name. */
 export function* endingOf(fleet: Fleet): Generator<Step> {
+  yield* mendAll(fleet, 99);
+  // With `in vain`, a defect in stable code damages a tree again just before the fix reaches it, so that needs a second repair.
+  if ([...fleet.trees.values()].some(({ trouble }) => trouble)) yield* mendAll(fleet, 100);
+}
+
+function* mendAll(fleet: Fleet, version: number): Generator<Step> {
   const { kinds, steps } = fleet.history;
   yield { do: "rest" };
   for (const tree of fleet.trees.values()) if (isPaused(rootOf(tree))) yield { do: "unpauseTree", tree: tree.key };
@@ -21,9 +27,9 @@ export function* endingOf(fleet: Fleet): Generator<Step> {
   for (const kind of kinds)
     if (renewsAll || isFaulty(present[kind]) || (kind === "Shop" && isMismatched(present)))
       codes[kind] = {
-        version: 99,
+        version,
         protocol: present.Store?.protocol ?? 0,
-        ...(present[kind]?.verifier !== undefined && { verifier: 99 }),
+        ...(present[kind]?.verifier !== undefined && { verifier: version }),
       };
   if (Object.keys(codes).length > 0) yield { do: "commit", codes };
   yield { do: "rest" };

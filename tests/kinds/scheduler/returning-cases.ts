@@ -80,6 +80,15 @@ export const returningCases: readonly [string, History][] = [
     ]),
   ],
   [
+    "a release waits for the only tree of a kind, which stable code has damaged, until that is repaired",
+    shops([store({ version: 1, verifier: 0, defect: "leaks" }), rest, { do: "order", tree: "free/c", kind: "Store" }], {
+      kinds: ["Store", "Blog"],
+      trees: [{ tree: "lab/a", kind: "Blog" }],
+      verified: ["Store"],
+      returns: "in vain",
+    }),
+  ],
+  [
     "a resume during the return waits for its end",
     shops([store({ version: 1, flaw: "crashes" }), { do: "awaitStop" }, resume, ...runs(old, old)]),
   ],
