@@ -1,15 +1,15 @@
 /** Which trees a release has broken. Blame ends with a skip, an excuse or the release itself, so a harm is remembered until its tree works. */
 
-import type { HarmedTree } from "../../definition/release-record.ts";
+import type { Harm, HarmedTree } from "../../definition/release-record.ts";
 import type { VerificationRequest } from "../../record/verifications.ts";
 import type { Kind } from "../stored/kind.ts";
 import { isKindStopped } from "../stored/kind.ts";
 import { isUnproven } from "../stored/revisions.ts";
 import { findBlamedMember, isSettling, mustBeReadyAfter } from "./blame.ts";
-import { runsStable } from "./recovery.ts";
+import { hasGivenUp, runsStable } from "./recovery.ts";
 import type { Release, SchedulerSnapshot } from "./release.ts";
 import type { Step } from "./step-types.ts";
-import { isDown, type Member, type Tree } from "./trees.ts";
+import { isDown, type Member, rootCausesIn, type Tree } from "./trees.ts";
 import {
   hasFailedLastRun,
   type MemberVerification,
@@ -17,6 +17,17 @@ import {
   verificationNamed,
   verifiedTreeStateOf,
 } from "./verification-results.ts";
+
+interface ReleaseStep {
+  readonly release: Release;
+  readonly step: Step;
+}
+
+interface JudgedHarm {
+  readonly blamed: Member;
+  /** Whether waiting is of no more use. Any harm raises the alert, but only a lasting one makes a tree return. */
+  readonly isLasting: boolean;
+}
 
 /** The most trees that one status lists, each of which is a time series too. */
 const maxHarmed = 200;
@@ -28,16 +39,16 @@ const maxHarmed = 200;
 export function harmedTreesOf(
   kind: Kind,
   snapshot: SchedulerSnapshot,
-  all: readonly { readonly release: Release; readonly step: Step }[],
+  all: readonly ReleaseStep[],
 ): readonly HarmedTree[] {
-  const [known, steps] = [knownHarmsOf(kind, snapshot), all.map(({ step }) => step)];
+  const known = knownHarmsOf(kind, snapshot);
   const unrecovered = new Map(
     all.flatMap(({ release }) =>
       [...release.returns].filter(([tree, { state }]) => state === "unrecovered" && tree.every(runsStable)),
     ),
   );
   const found = snapshot.forest.trees.filter(
-    (tree) => tree[0].kind === kind && (unrecovered.has(tree) || isNewlyHarmed(tree, snapshot, steps)),
+    (tree) => tree[0].kind === kind && (unrecovered.has(tree) || judgeHarm(tree, all) !== undefined),
   );
   return [...new Set([...known.keys(), ...found])]
     .flatMap((tree): HarmedTree[] => {
@@ -51,22 +62,41 @@ export function harmedTreesOf(
     .slice(0, maxHarmed);
 }
 
-/** A release is to blame for every restart that it causes, so a tree that may just be restarting is not harmed yet. */
-function isNewlyHarmed(tree: Tree, { taken, nowMs }: SchedulerSnapshot, steps: readonly Step[]): boolean {
+/** Whether one of these releases has broken a tree. A release is to blame for every restart that it causes, but a restart is no harm. */
+export function judgeHarm(tree: Tree, all: readonly ReleaseStep[]): JudgedHarm | undefined {
   const blamed = findBlamedMember(tree);
-  if (blamed === undefined) return false;
-  // A member that was stalled before the move says nothing about the release.
-  const isStalled = mustBeReadyAfter(blamed).some(({ instance }) => instance.stall !== undefined);
-  if (isStalled || regressionsOf(tree).length > 0) return true;
+  const own = blamed && all.find(({ release }) => release.kinds.includes(blamed.kind));
+  if (blamed === undefined || own === undefined) return undefined;
+  if (isLasting(tree, blamed, own)) return { blamed, isLasting: true };
+  const { taken, nowMs } = own.release.snapshot;
   const hasStopped = ({ kind, instance }: Member): boolean =>
     isKindStopped(kind) && kind.state.down?.includes(instance.key) === true;
-  const stopsNow = (step: Step): boolean =>
-    step.do === "stop" && "trees" in step && step.trees.some((each) => each.tree === tree);
-  return (
-    tree.some(hasStopped) ||
-    steps.some(stopsNow) ||
-    (!taken.has(blamed.tree) && !isSettling([blamed, ...mustBeReadyAfter(blamed)], nowMs))
-  );
+  const isAtStop = tree.some(hasStopped) || all.some(({ step }) => stopsAt(tree, step));
+  const mayBeRestarting = taken.has(blamed.tree) || isSettling([blamed, ...mustBeReadyAfter(blamed)], nowMs);
+  return isAtStop || !mayBeRestarting ? { blamed, isLasting: false } : undefined;
+}
+
+function isLasting(tree: Tree, blamed: Member, { release: { settings, snapshot }, step }: ReleaseStep): boolean {
+  if (step.do === "stop" && step.why === "late" && stopsAt(tree, step)) return true;
+  const isLate = ({ instance }: Member): boolean =>
+    (instance.downSinceMs ?? Infinity) + settings.deadlineSeconds * 1000 <= snapshot.nowMs;
+  // A member that was down before the move says nothing about the release.
+  const down = mustBeReadyAfter(blamed).filter(isDown);
+  return regressionsOf(tree).length > 0 || down.some((each) => hasGivenUp(each, snapshot.nowMs) || isLate(each));
+}
+
+function stopsAt(tree: Tree, step: Step): boolean {
+  return step.do === "stop" && "trees" in step && step.trees.some((each) => each.tree === tree);
+}
+
+/** The deepest cause for which a tree is down, or else the verification that has failed since its move. */
+export function harmIn(tree: Tree): Harm | undefined {
+  const causes = [...rootCausesIn(tree), ...tree[0].ancestors.filter(isDown)];
+  const down = causes.find(({ instance }) => instance.stall ?? instance.failingPod) ?? causes[0];
+  const placeOf = ({ kind, instance }: Member): Pick<Harm, "kind" | "key"> => ({ kind: kind.name, key: instance.key });
+  if (down !== undefined) return { ...placeOf(down), message: down.instance.trouble?.message ?? "it is not ready" };
+  const [failed] = regressionsOf(tree);
+  return failed && { ...placeOf(failed.member), verification: failed.name, message: failed.after?.failure ?? "" };
 }
 
 /**

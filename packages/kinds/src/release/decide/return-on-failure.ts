@@ -1,17 +1,17 @@
 /** `rollout.returnOnFailure`: which trees of a stopped release go back to the stable revisions. `recovery.ts` follows them from there. */
 
 import { jsonEquals } from "@slipway/objects";
-import type { Harm, Hindrance, TreeReturn } from "../../definition/release-record.ts";
+import type { Hindrance, TreeReturn } from "../../definition/release-record.ts";
 import { isKindStopped } from "../stored/kind.ts";
-import { findBlamedMember, mustBeReadyAfter } from "./blame.ts";
-import { followTreeReturn, hasGivenUp, runsStable } from "./recovery.ts";
+import { harmIn, judgeHarm } from "./harm.ts";
+import { followTreeReturn, runsStable } from "./recovery.ts";
 import type { Release, TreeReturns, WayBack } from "./release.ts";
 import { returnsOnFailure } from "./settings.ts";
 import type { Step } from "./step-types.ts";
 import { findAction } from "./target.ts";
 import type { Member, Tree } from "./trees.ts";
-import { hasMoved, isDown, rootCausesIn } from "./trees.ts";
-import { hasRegressed, isPassingResult, regressionsOf, verificationsIn } from "./verification-results.ts";
+import { hasMoved } from "./trees.ts";
+import { hasRegressed, isPassingResult, verificationsIn } from "./verification-results.ts";
 
 /** How many trees are judged in one step, so that the first ones do not wait for the renders of all. */
 const judgedAtOnce = 10;
@@ -30,7 +30,7 @@ export function decideReturns(release: Release, step: Step): ReturnDecision {
   // A release gets to its stages only once the trees that had returned have passed.
   if (step.stage !== undefined) return { returns, unrendered };
   const isStopped = step.do === "stop" || activeKinds.some((kind) => isKindStopped(kind) && kind.state.down);
-  const harmed = new Set(isStopped ? release.trees.filter((tree) => hasLastingHarm(tree, release, step)) : []);
+  const harmed = new Set(isStopped ? release.trees.filter((tree) => shouldReturn(tree, release, step)) : []);
   for (const tree of new Set([...release.returns.keys(), ...harmed])) {
     const stored = release.returns.get(tree);
     let next = stored && followTreeReturn(tree, stored, isStopped, release);
@@ -46,16 +46,12 @@ export function decideReturns(release: Release, step: Step): ReturnDecision {
   return { returns, unrendered: unrendered.slice(0, judgedAtOnce) };
 }
 
-/** Whether the release has broken a tree. One that is only on its way when another stops the release may still become ready. */
-function hasLastingHarm(tree: Tree, { activeKinds, snapshot, settings }: Release, step: Step): boolean {
-  const blamed = findBlamedMember(tree);
-  if (blamed?.tree !== tree || !activeKinds.includes(blamed.kind) || !returnsOnFailure(blamed)) return false;
-  if (!hasMoved(blamed)) return false;
-  if (step.do === "stop" && step.why === "late" && step.trees.some((each) => each.tree === tree)) return true;
-  const isLate = ({ instance }: Member): boolean =>
-    (instance.downSinceMs ?? Infinity) + settings.deadlineSeconds * 1000 <= snapshot.nowMs;
-  const down = mustBeReadyAfter(blamed).filter(isDown);
-  return regressionsOf(tree).length > 0 || down.some((each) => hasGivenUp(each, snapshot.nowMs) || isLate(each));
+/** A tree that is only on its way when another stops the release may still become ready, so only a lasting harm counts. */
+function shouldReturn(tree: Tree, release: Release, step: Step): boolean {
+  const harm = judgeHarm(tree, [{ release, step }]);
+  if (!harm?.isLasting) return false;
+  const { blamed } = harm;
+  return blamed.tree === tree && release.activeKinds.includes(blamed.kind) && hasMoved(blamed) && returnsOnFailure(blamed);
 }
 
 function needsVerdict(stored: TreeReturn | undefined, nowMs: number): boolean {
@@ -102,14 +98,4 @@ function entryFor(tree: Tree, verdict: WayBack, stored: TreeReturn | undefined):
   };
   if (verdict === "safe") return { ...entry, state: "returning", hasReturned: true };
   return { ...entry, state: "stays", hindrance: verdict, ...(stored?.hasReturned && { hasReturned: true }) };
-}
-
-/** The deepest cause for which a tree is down, or else the verification that has failed since its move. */
-export function harmIn(tree: Tree): Harm | undefined {
-  const causes = [...rootCausesIn(tree), ...tree[0].ancestors.filter(isDown)];
-  const down = causes.find(({ instance }) => instance.stall ?? instance.failingPod) ?? causes[0];
-  const placeOf = ({ kind, instance }: Member): Pick<Harm, "kind" | "key"> => ({ kind: kind.name, key: instance.key });
-  if (down !== undefined) return { ...placeOf(down), message: down.instance.trouble?.message ?? "it is not ready" };
-  const [failed] = regressionsOf(tree);
-  return failed && { ...placeOf(failed.member), verification: failed.name, message: failed.after?.failure ?? "" };
 }
