@@ -102,6 +102,8 @@ export type TreeReturn = {
   readonly hasReturned?: boolean | undefined;
   /** What had failed. The instances no longer say so once they have returned. */
   readonly harm: Harm;
+  /** The revisions that the release had at that time. */
+  readonly revisions?: readonly string[] | undefined;
   /** The ids of the verifications that passed before the move, and so have to pass again. */
   readonly verifications: readonly string[];
   readonly hindrance?: Hindrance | undefined;

@@ -3,7 +3,7 @@
 import { needsProof } from "../stored/kind.ts";
 import { isSettling } from "./blame.ts";
 import type { Release } from "./release.ts";
-import type { Standing } from "./standing.ts";
+import type { BehindStanding, Standing } from "./standing.ts";
 import type { Step } from "./step-types.ts";
 import { hasMoved, isSkippedBy } from "./trees.ts";
 import { verificationsThatAre } from "./verification-rounds.ts";
@@ -38,7 +38,7 @@ function stopAtSameFailure({ returns }: Release, returned: readonly Standing[]):
 }
 
 function beginRetry(release: Release, returned: readonly Standing[], all: readonly Standing[]): Step | undefined {
-  const behind = returned.filter((each) => each.is === "behind");
+  const behind = returned.filter((each) => each.is === "behind").filter((each) => !mustRecoverFirst(each, release));
   if (behind.length === 0) return undefined;
   const due = behind.filter(({ gates }) => gates.length === 0);
   if (due.length === 0) return { do: "wait", for: "gates", trees: behind };
@@ -46,6 +46,15 @@ function beginRetry(release: Release, returned: readonly Standing[], all: readon
   const settled = due.filter(({ isSettling }) => !isSettling);
   if (settled.length === 0) return { do: "wait", for: "settling", trees: due, as: "canary" };
   return verifyAndBeginTurn(release, settled, returned, all);
+}
+
+/**
+ * Without this wait, a tree that is not ready but still serves would get the very code that has broken it, unwatched and with no
+ * way back. New code does not wait, because it may be what the tree lacks.
+ */
+function mustRecoverFirst({ tree, health, isSettling }: BehindStanding, { returns, activeKinds }: Release): boolean {
+  const isSameCode = activeKinds.filter(needsProof).every(({ latest }) => returns.get(tree)?.revisions?.includes(latest));
+  return health === "down" && !isSettling && isSameCode;
 }
 
 function awaitAbsent({ snapshot }: Release, returned: readonly Standing[]): Step | undefined {

@@ -37,7 +37,7 @@ export function decideReturns(release: Release, step: Step): ReturnDecision {
     if (harmed.has(tree) && needsVerdict(stored, snapshot.nowMs)) {
       const verdict = findHindrance(tree, release) ?? snapshot.wayBackOf?.(tree);
       if (verdict === undefined) unrendered.push(tree);
-      else next = entryFor(tree, verdict, stored);
+      else next = { ...entryFor(tree, verdict, stored), revisions: activeKinds.map(({ latest }) => latest) };
     }
     if (next === undefined) continue;
     const sinceMs = Math.max(snapshot.nowMs, next.sinceMs + 1);
