@@ -26,6 +26,15 @@ groups:
         annotations:
           summary: The release of {{ $labels.definition }} waits for an approval.
           description: "Run: slipway kinds status {{ $labels.definition }}"
+      - alert: SlipwayReleaseBlocked
+        # The range bridges the moments in which a verification is tried again.
+        expr: max by (definition) (max_over_time(slipway_kinds_release_blocked[2m])) == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The release of {{ $labels.definition }} waits for an instance that cannot be tried or verified.
+          description: "Run: slipway kinds status {{ $labels.definition }}"
       - alert: SlipwayRolloutStopped
         expr: max by (definition, phase) (slipway_kinds_definition_phase{phase=~"Stopped|Refused"}) == 1
         for: 5m

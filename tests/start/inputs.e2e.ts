@@ -222,6 +222,7 @@ test("promtool accepts the alert rules, and each fires on the controller's metri
     ],
     [await seriesOf([{ ...kind, problems: { named, omitted: 1 } }]), ["InstanceProblem", "ProblemsOmitted"]],
     [await seriesOf([{ ...kind, harmed: ["team/db"], awaitsApproval: true }]), ["InstanceHarmed", "ApprovalWaiting"]],
+    [await seriesOf([{ ...kind, isBlocked: true }]), ["ReleaseBlocked"]],
     [await seriesOf(), ["NoLeader"]],
     [[], ["NoLeader"]],
   ] as const;
@@ -237,6 +238,6 @@ test("promtool accepts the alert rules, and each fires on the controller's metri
     ],
   }));
   await place.write({ "alerts.yaml": rules, "test.json": JSON.stringify({ rule_files: ["alerts.yaml"], tests }) });
-  expect(await place.pass("promtool check rules alerts.yaml")).toContain("SUCCESS: 8 rules found");
+  expect(await place.pass("promtool check rules alerts.yaml")).toContain("SUCCESS: 9 rules found");
   expect(await place.pass("promtool test rules test.json")).toContain("SUCCESS");
 });

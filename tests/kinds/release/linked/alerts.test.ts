@@ -17,6 +17,10 @@ async function start(keys = ["bank/a", "bank/b"], rollout = {}): Promise<Platfor
 async function after(platform: Platform, step: unknown, metric = "instance_harmed"): Promise<string[]> {
   expect(await step).toBeUndefined();
   await platform.rest();
+  return raised(platform, metric);
+}
+
+async function raised(platform: Platform, metric: string): Promise<string[]> {
   const { registry } = new ControllerMetrics(() => platform.controller.statistics());
   const text = await registry.getSingleMetricAsString(`slipway_kinds_${metric}`);
   return [...text.matchAll(/\{(.*)\} 1$/gm)].map(([, labels = ""]) => labels);
@@ -90,4 +94,17 @@ test("an approval is reported while it is awaited", async () => {
     'definition="shops.acme.example"',
   ]);
   expect(await after(platform, platform.run("approve Shop"), "approval_waiting")).toEqual([]);
+});
+
+test.for([
+  { cause: "the release", releases: "100", isBlocked: true },
+  { cause: "one tenant", releases: "000", isBlocked: false },
+])("a verification that $cause keeps from starting blocks the release: $isBlocked", async ({ releases, isBlocked }) => {
+  await using platform = await start();
+  platform.refuses = (tree) => tree === "bank/a" && platform.releases(tree) === releases;
+  await platform.publish({ Store: 1 }, 60_000);
+  expect(platform.says("Store")).toContain("pods are forbidden");
+  expect(await raised(platform, "release_blocked")).toEqual(isBlocked ? ['definition="stores.acme.example"'] : []);
+  platform.refuses = () => false;
+  expect(await after(platform, undefined, "release_blocked")).toEqual([]);
 });

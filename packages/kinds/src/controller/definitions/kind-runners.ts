@@ -11,7 +11,7 @@ import { servedResourcesAmong } from "../../instances/cache/resources.ts";
 import { fingerprintOfWatches, type KindState, type RunningKind } from "../../instances/cache/running-kind.ts";
 import { InstanceController } from "../../instances/instance-controller.ts";
 import type { StatusTransition } from "../../instances/transition.ts";
-import { type KindPhase, kindPhaseOf } from "../../release/stored/report.ts";
+import { type KindPhase, kindPhaseOf, revisionStateOf } from "../../release/stored/report.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import { KindRolloutTracker } from "../releases/kind-rollouts.ts";
 import { RolloutRecordCache } from "../releases/record-cache.ts";
@@ -50,6 +50,8 @@ export interface KindStatistics {
   /** The instances that a release has broken and that do not work again yet, as `namespace/name`. */
   readonly harmed?: readonly string[] | undefined;
   readonly awaitsApproval?: boolean | undefined;
+  /** Whether a release that is not complete waits for an instance that cannot be tried or verified. */
+  readonly isBlocked?: boolean | undefined;
 }
 
 export interface KindRunner {
@@ -134,7 +136,8 @@ export class KindRunners implements AsyncDisposable {
           instances.set(reason, (instances.get(reason) ?? 0) + 1);
         }
         const stalled = all.filter(({ isStalled }) => isStalled).length;
-        const { release, gate } = definitionStatusOf(stored).rollout ?? {};
+        const { release, gate, revision = "" } = definitionStatusOf(stored).rollout ?? {};
+        const awaitsInstance = gate?.reason === "Action" || gate?.reason === "Proof";
         return {
           definition,
           queueLength: controller?.queueLength ?? 0,
@@ -144,6 +147,7 @@ export class KindRunners implements AsyncDisposable {
           phase: kindPhaseOf(stored),
           harmed: release?.harmed?.map(({ key }) => key),
           awaitsApproval: gate?.reason === "Approval",
+          isBlocked: awaitsInstance && revisionStateOf(revision, stored) === "rolling out",
         };
       });
   }

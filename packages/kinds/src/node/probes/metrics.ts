@@ -90,6 +90,16 @@ export class ControllerMetrics {
       },
     });
     new Gauge({
+      name: "slipway_kinds_release_blocked",
+      help: "1 while the release of a definition waits for an instance that cannot be tried or verified.",
+      labelNames: ["definition"],
+      registers,
+      collect() {
+        this.reset();
+        for (const { definition, isBlocked } of statistics() ?? []) this.set({ definition }, isBlocked ? 1 : 0);
+      },
+    });
+    new Gauge({
       name: "slipway_kinds_definition_phase",
       help: "1 for the phase that a definition is in, and 0 for the others.",
       labelNames: ["definition", "phase"],
