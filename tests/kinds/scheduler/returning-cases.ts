@@ -81,9 +81,9 @@ export const returningCases: readonly [string, History][] = [
   ],
   [
     "a release waits for the only tree of a kind, which stable code has damaged, until that is repaired",
-    shops([store({ version: 1, verifier: 0, defect: "leaks" }), rest, { do: "order", tree: "free/c", kind: "Store" }], {
+    shops([{ do: "trouble", tree: "free/b", job: "has no result" }, store({ version: 1, verifier: 0, defect: "leaks" })], {
       kinds: ["Store", "Blog"],
-      trees: [{ tree: "lab/a", kind: "Blog" }],
+      trees: [{ tree: "lab/a", kind: "Blog" }, { tree: "free/b", kind: "Store" }],
       verified: ["Store"],
       returns: "in vain",
     }),

@@ -195,4 +195,16 @@ export const knownReleaseFaults: Record<string, { breaks: Rule; history: History
       verified: ["Store", "Shop"],
     },
   },
+  "Two releases that need each other both stop": {
+    breaks: "a published fix arrives",
+    history: {
+      kinds: ["Store", "Front", "Shop"],
+      trees: [
+        { tree: "bank/a", kind: "Shop" },
+        { tree: "free/b", kind: "Shop" },
+      ],
+      staged: ["Store"],
+      steps: [commit({ Front: { version: 1 }, Shop: { version: 1, protocol: 51 } }), wait(1), commit({ Store: { version: 2, protocol: 51 } })],
+    },
+  },
 };
