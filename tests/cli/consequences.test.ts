@@ -15,8 +15,8 @@ let count = 0;
 
 /** `own` overrides what the kind is given, so each value of it is a revision. */
 const passing = (kind: string, inner: string, own: object = {}) =>
-  folder.kind(
-    `${kind}-${count++}.ts`,
+  folder.numberedKind(
+    kind,
     `kind: "${kind}", ${spec}, creates: ["${inner.toLowerCase()}s.acme.example", "configmaps"], rollout: { pruneLimit: 1 },
     render(chart, { name, spec }) {
       const all = { ...spec, ...${JSON.stringify(own)} };
@@ -28,8 +28,8 @@ const passing = (kind: string, inner: string, own: object = {}) =>
   );
 
 const store = (own: object = {}) =>
-  folder.kind(
-    `store-${count++}.ts`,
+  folder.numberedKind(
+    "store",
     `kind: "Store", ${spec}, creates: ["statefulsets.apps", "persistentvolumeclaims", "secrets"], reads: ["configmaps"],
     render(chart, { name, spec, secret, lookup }) {
       const { replicas = 1, cover, password = "plain", broken, needsOffers, prune, unmount, path = "/data/1", consent, storageClassName, image = "store:1" } = { ...spec, ...${JSON.stringify(own)} };
@@ -397,8 +397,8 @@ test("the plan of a set says what its change costs, and refuses none of it", asy
 
 test("new code abandons a Namespace with claims only with the consent that its refusal offers", async () => {
   const team = (prefix: string, annotations = {}) =>
-    folder.kind(
-      `team-${count++}.ts`,
+    folder.numberedKind(
+      "team",
       `kind: "Team", scope: "Cluster", ${spec}, creates: ["namespaces"],
       render(chart, { name }) {
         new ApiObject(chart, "home", { apiVersion: "v1", kind: "Namespace", metadata: { name: "${prefix}-" + name, annotations: ${JSON.stringify(annotations)} } });
@@ -444,8 +444,8 @@ test.for([
   },
 ])("whether check warns that a StatefulSet cannot return if its kind has $has", async ({ inner, outer, warns }) => {
   const modules = [
-    folder.kind(`inner-${count++}.ts`, `kind: "Store", creates: ["statefulsets.apps"], ${inner}`),
-    folder.kind(`outer-${count++}.ts`, `kind: "Shop", creates: ["stores.acme.example"], ${outer}`),
+    folder.numberedKind("inner", `kind: "Store", creates: ["statefulsets.apps"], ${inner}`),
+    folder.numberedKind("outer", `kind: "Shop", creates: ["stores.acme.example"], ${outer}`),
   ];
   const { host, stdout, stderr } = streams(folder.path);
   expect(await main(["check", ...modules], host)).toBe(0);

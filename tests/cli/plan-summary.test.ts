@@ -7,11 +7,10 @@ import { streams } from "../support/dev-run.ts";
 import { kindFolder } from "../support/kind-folder.ts";
 
 const folder = kindFolder();
-let count = 0;
 
 const kind = (name: string, rights: string, body: string) =>
-  folder.kind(
-    `kind-${count++}.ts`,
+  folder.numberedKind(
+    "kind",
     `kind: "${name}", spec: { type: "object", properties: {} }, ${rights},
     render(chart, { name, secret, lookup }) {
       const add = (apiVersion, kind, metadata, more) => new ApiObject(chart, kind + chart.node.children.length, { apiVersion, kind, metadata, ...more });

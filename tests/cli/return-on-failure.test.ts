@@ -5,7 +5,6 @@ import { configMap, kindCluster } from "./kind-cluster.ts";
 const { folder, clock, run, order, valueIn } = await kindCluster();
 const haste = setInterval(() => clock.advance(1_000), 100);
 afterAll(() => clearInterval(haste));
-let count = 0;
 
 const head = `import { hook, verify } from "slipway/kinds";
 const job = (chart, name, id, script, annotations = {}, more = {}) => new ApiObject(chart, id, { apiVersion: "batch/v1", kind: "Job", metadata: { name: name + "-" + id, annotations },
@@ -19,7 +18,7 @@ function module(kind: string, body: string, { rollout = "returnOnFailure: true",
   const creates = JSON.stringify(["configmaps", "jobs.batch", "deployments.apps", "statefulsets.apps", ...nests]);
   const rules = '[{ apiGroups: [""], resources: ["pods"], verbs: ["create", "delete"] }]';
   const settings = `kind: "${kind}", creates: ${creates}, rules: ${rules}, rollout: { ${rollout} }`;
-  return folder.kind(`${kind}-${count++}.ts`, `${settings}, render(chart, { name }) { ${body} }`, head);
+  return folder.numberedKind(kind, `${settings}, render(chart, { name }) { ${body} }`, head);
 }
 
 const value = (text: string) => configMap("name", `"${text}"`);

@@ -4,11 +4,10 @@ import { expect, onTestFinished, test } from "vitest";
 import { configMap, isReady, kindCluster } from "./kind-cluster.ts";
 
 const { folder, client, front, run, order, valueIn } = await kindCluster();
-let count = 0;
 
 const module = (kind: string, properties: object, body: string, more = "") =>
-  folder.kind(
-    `${kind}-${count++}.ts`,
+  folder.numberedKind(
+    kind,
     `kind: "${kind}", spec: ${JSON.stringify({ type: "object", properties })}, ${more} render(chart, { name, spec, lookup }) { ${body} }`,
   );
 const publish = (set: string, ...modules: string[]) => run(0, "apply", ...modules, "--set", set, "--yes");

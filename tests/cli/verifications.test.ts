@@ -4,14 +4,13 @@ import { expect, onTestFinished, test } from "vitest";
 import { configMap, kindCluster } from "./kind-cluster.ts";
 
 const { folder, client, clock, run, order, valueIn } = await kindCluster();
-let count = 0;
 
 const head = `import { action, hook, verify } from "slipway/kinds";
 const job = (chart, name, id, script) => new ApiObject(chart, id, { apiVersion: "batch/v1", kind: "Job", metadata: { name: name + "-" + id },
   spec: { backoffLimit: 0, template: { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox", command: ["sh", "-c", script] }] } } } });`;
 const module = (kind: string, body: string, ...creates: string[]) =>
-  folder.kind(
-    `${kind}-${count++}.ts`,
+  folder.numberedKind(
+    kind,
     `kind: "${kind}", creates: ${JSON.stringify(["configmaps", "jobs.batch", ...creates])}, render(chart, { name }) { ${body} }`,
     head,
   );

@@ -10,6 +10,8 @@ export interface KindFolder {
   write(name: string, text: string): string;
   /** Writes a module of the kind Thing. `members` is its line 5, and `head` its line 3. */
   kind(name: string, members: string, head?: string): string;
+  /** Like `kind`, in a file `PREFIX-N.ts`. The same text gets the same file again, so that it is built only once. */
+  numberedKind(prefix: string, members: string, head?: string): string;
 }
 
 /** A folder that finds the repository's packages, and is removed after the file's tests. */
@@ -33,5 +35,12 @@ ${members}
 });
 `,
     );
-  return { path, write, kind };
+  const numbered = new Map<string, string>();
+  const numberedKind = (prefix: string, members: string, head = ""): string => {
+    const key = JSON.stringify([prefix, members, head]);
+    const file = numbered.get(key) ?? kind(`${prefix}-${numbered.size}.ts`, members, head);
+    numbered.set(key, file);
+    return file;
+  };
+  return { path, write, kind, numberedKind };
 }

@@ -11,11 +11,10 @@ import { folder, isReady, messageOf, refs, startWith } from "../support/operator
 const renderer = createRenderer();
 afterAll(() => renderer[Symbol.asyncDispose]());
 
-let count = 0;
 /** A Thing that writes the spec which it gets into a ConfigMap. */
 const thing = (fields: string, members = "", shown = "spec") =>
-  folder.kind(
-    `versions-${count++}.ts`,
+  folder.numberedKind(
+    "versions",
     `spec: z.object({ ${fields} }), ${members}
     render(chart, { name, spec }) {
       new ApiObject(chart, "a", { apiVersion: "v1", kind: "ConfigMap", metadata: { name }, data: { spec: JSON.stringify(${shown}) } });
@@ -155,8 +154,8 @@ test("renderKind takes former versions and names, and validates them", async () 
 });
 
 const scaled = (paths: string, more = "") =>
-  folder.kind(
-    `scaled-${count++}.ts`,
+  folder.numberedKind(
+    "scaled",
     `spec: z.object({ replicas: z.int().default(1), spare: z.int().optional() }), status: z.object({ replicas: z.int() }),
     scale: { statusReplicasPath: ".status.replicas", ${paths} }, ${more} render: (_, { spec }) => ({ replicas: spec.replicas })`,
     'import * as z from "zod";',

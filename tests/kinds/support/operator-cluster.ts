@@ -37,12 +37,11 @@ export const storeCrd = {
   },
 };
 
-let count = 0;
 
 /** A module whose `render` has `body`, in which `store(name)`, `settings(name)` and `inner(name, spec)` add children. */
 export function moduleOf(body: string, members = ""): string {
-  return folder.kind(
-    `thing-${count++}.ts`,
+  return folder.numberedKind(
+    "thing",
     `spec: ${JSON.stringify(open)}, creates: ["stores.operator.example", "configmaps"], rollout: { pruneLimit: 1 }, ${members}
     render(chart, context) {
       const { name, spec, observed, lookup } = context;
