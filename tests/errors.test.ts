@@ -42,6 +42,7 @@ test("it also has every code of a problem in an object", () => {
     "DROPPED_NULL",
     "INPUT_WARNING",
     "LOST_ORDER",
+    "UNCHECKED_CODE",
     "UNMATCHED_REFERENCE",
   ];
   expect(new Set(problems.match(/(?<=`)[A-Z]+_[A-Z_]+(?=`)/g))).toEqual(new Set(all));

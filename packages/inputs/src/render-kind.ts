@@ -1,13 +1,14 @@
 import { hash } from "node:crypto";
 import { statSync } from "node:fs";
-import { resolve } from "node:path";
+import { basename, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { LiveObject } from "@slipway/kinds";
-import { type BuiltKind, buildKind, describeChild, renderOffline } from "@slipway/kinds/build";
+import { type BuiltKind, buildKind, describeChild, remedyForStop, renderOffline, renderWithStandIns } from "@slipway/kinds/build";
 import { createRenderer, type Renderer } from "@slipway/kinds/sandbox";
 import { type Compiled, type JsonObject, SlipwayError } from "@slipway/objects";
 import { escapeControls } from "@slipway/objects/compose";
 import { createChildChecker } from "./kind-modules/child-checker.ts";
+import { loadProjectStandIns } from "./kind-modules/project-stand-ins.ts";
 
 export { defineStandIn, type StandIn } from "@slipway/kinds/build";
 
@@ -79,26 +80,36 @@ interface Rendering extends Pick<Parameters<typeof renderOffline>[2], "read" | "
   readonly renderer: Renderer;
   readonly module: string;
   readonly observed: readonly JsonObject[];
+  /** Lets the stand-ins of the project in `cwd` help past a `need`. `note` is told of that, and of where the render has stopped. */
+  readonly project?: { readonly cwd: string; note(text: string): void } | undefined;
 }
 
 /** {@link renderKind} for a module that is built already. */
 export async function renderInstance(
   { definition: { spec }, files }: Pick<BuiltKind, "definition" | "files">,
   instance: JsonObject,
-  { renderer, module, observed, read, inVersion }: Rendering,
+  { renderer, module, observed, read, inVersion, project }: Rendering,
 ): Promise<RenderedKind> {
   const revision = hash("sha256", `${spec.bundle} ${spec.sourceMap}`);
-  const { children, status, problems, waiting } = await renderOffline(spec, instance, {
-    renderer,
-    revision,
-    observed,
-    read,
-    inVersion,
-  });
+  const warnings: string[] = [];
+  const checker = createChildChecker({ module, files, scope: spec.scope }, (message) => void warnings.push(message));
+  const options = { renderer, revision, observed, read, inVersion };
+  let rendering = await renderOffline(spec, instance, options);
+  if (project && rendering.stop?.hasAsked) {
+    const cast = { ...(await loadProjectStandIns(module, project.cwd)), schemaOf: checker.schemaOf };
+    if (cast.standIns.length > 0 || cast.failure !== undefined) {
+      project.note(`stand-ins play the cluster, because the render of ${spec.kind} has reached a need.`);
+      rendering = await renderWithStandIns(spec, instance, { ...options, cast });
+    }
+  }
+  const { children, status, problems, waiting, stop } = rendering;
+  if (project && stop) {
+    const fact = `${stop.place ?? basename(module)}: the render has stopped at this need, which is ${stop.needs}.`;
+    const byHand = stop.hasAsked && !stop.standInFailure ? " Or pass the objects with --observed FILE." : "";
+    project.note(`${fact} ${remedyForStop(spec.kind, stop)}${byHand}`);
+  }
   const objects = children.map(({ value }) => value.toJSON() as LiveObject);
-  const [errors, warnings] = [[...problems], [] as string[]];
-  const warn = (message: string): void => void warnings.push(message);
-  const checker = createChildChecker({ module, files, scope: spec.scope }, warn);
+  const errors = [...problems];
   for (const { severity, index, field, fact } of checker.check(objects)) {
     const parts = [describeChild(children[index] as Compiled), field, fact];
     (severity === "error" ? errors : warnings).push(parts.filter(Boolean).join(": "));

@@ -19,3 +19,4 @@ export { formatKey, instanceLabel, isNameOf, kindLabel, simulatedAnnotation } fr
 export { noProtectionWarning, protectionObjects, servesProtectionPolicy } from "./definition/protection-policy.ts";
 export { instanceIdOf } from "./record/parent.ts";
 export { isInstancePaused } from "./release/stored/instance.ts";
+export { reactionOf } from "./render/stand-in-reaction.ts";

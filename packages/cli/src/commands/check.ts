@@ -16,6 +16,7 @@ import { collect } from "../usage.ts";
 
 interface CheckFlags extends ReadFlags, Pick<EnvironmentFlags, "set" | "namespace"> {
   readonly schemas?: readonly string[];
+  readonly allKinds?: boolean;
   readonly strict?: boolean;
   readonly output: "text" | "json" | "yaml";
 }
@@ -24,6 +25,7 @@ export const checkCommand: CliCommand = {
   register(program, host, run) {
     addEnvironmentFlags(addReadFlags(program.command("check")))
       .option("--schemas <path>", "file, folder or URL with definitions of custom kinds; may be repeated", collect)
+      .option("--all-kinds", "check the kinds in all subfolders, and warn of code that no render has reached")
       .option("--strict", "exit with 1 on warnings too")
       .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml"]).default("text"))
       .description(
@@ -49,10 +51,11 @@ async function check(input: readonly string[], flags: CheckFlags, host: CliHost)
     ...toReadOptions(flags),
     set,
     schemas,
+    allKinds: flags.allKinds,
   });
-  const { objects, diagnostics } = report;
+  const { objects, diagnostics, unchecked } = report;
   const checked = `${counted(objects, "object")} checked against ${kubernetesRelease} with the additions of ${nextKubernetesVersion}`;
-  host.stdout.write(output === "text" ? formatDiagnostics(diagnostics, checked) : formatData(report, output));
+  host.stdout.write(output === "text" ? formatDiagnostics(diagnostics, checked, unchecked) : formatData(report, output));
   const failures = diagnostics.filter(
     ({ severity, code }) => severity === "error" || (strict === true && !allow.includes(code)),
   );

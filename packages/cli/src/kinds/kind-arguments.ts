@@ -65,8 +65,8 @@ function fillInKind(command: Command, { cwd }: CliHost): void {
 }
 
 function useDefault(command: Command, needsInput: boolean, { cwd }: CliHost): void {
-  const module = defaultKindModule(cwd);
-  if (module !== undefined) command.setOptionValue("filename", [module]);
+  const input = command.getOptionValue("allKinds") ? "." : defaultKindModule(cwd);
+  if (input !== undefined) command.setOptionValue("filename", [input]);
   else if (needsInput && defaultProgram(cwd) === undefined) throw missingInput(cwd);
 }
 

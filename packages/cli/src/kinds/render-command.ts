@@ -40,7 +40,8 @@ export async function renderFile(module: string, file: string, flags: RenderFlag
   if (instances.length === 0) throw new SlipwayError(`${file}: there is no instance in it.`, { code: "USAGE" });
   const observed = flags.observed === undefined ? [] : await readObjects(flags.observed, flags, host);
   const kind = await loadKind(module, flags.config, host);
-  return printRendered(kind, instances, { module: resolve(host.cwd, module), observed }, flags, host);
+  const project = { cwd: host.cwd, note: (text: string) => void host.stderr.write(`note: ${printable(text)}\n`) };
+  return printRendered(kind, instances, { module: resolve(host.cwd, module), observed, project }, flags, host);
 }
 
 /** @param mask applied to all that is printed */

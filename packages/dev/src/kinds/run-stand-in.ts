@@ -7,12 +7,11 @@ import {
   WorkQueue,
 } from "@slipway/controller";
 import type { StandIn } from "@slipway/kinds/build";
-import { formatKey, simulatedAnnotation } from "@slipway/kinds/definitions";
+import { formatKey, reactionOf, simulatedAnnotation } from "@slipway/kinds/definitions";
 import {
   formatJson,
   formatReference,
   formatTime,
-  type JsonObject,
   type KubeClient,
   type KubernetesObject,
   parseApiVersion,
@@ -69,22 +68,15 @@ function requestOf({ metadata: { uid, labels, annotations }, status: _, ...rest 
   return formatJson({ ...rest, uid, labels, annotations: others });
 }
 
-async function react({ react }: StandIn, live: KubernetesObject, cluster: CachedClient): Promise<void> {
+async function react(standIn: StandIn, live: KubernetesObject, cluster: CachedClient): Promise<void> {
   const { client, host, signal } = cluster;
-  const { namespace, annotations } = live.metadata;
-  const reaction = await react(structuredClone(live) as never, {
-    now: formatTime(host.now()),
-  });
-  // The way through JSON drops what is undefined.
-  const { status, objects = [] }: { status?: JsonObject; objects?: KubernetesObject[] } = JSON.parse(
-    JSON.stringify(reaction ?? {}),
-  );
+  const { annotations } = live.metadata;
+  const { status, objects } = await reactionOf(standIn, live, formatTime(host.now()));
   for (const object of objects) {
     const metadata = {
-      namespace,
       ownerReferences: [controllerRef(live)],
       ...object.metadata,
-      annotations: { ...object.metadata?.annotations, ...mark },
+      annotations: { ...object.metadata.annotations, ...mark },
     };
     await client.apply({ ...object, metadata }, { fieldManager: standInManager, force: true, signal });
   }

@@ -1,4 +1,4 @@
-import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
+import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import * as builtIn from "@slipway/apiserver/validation/built-in";
 import {
   builtInScope,
@@ -19,6 +19,7 @@ import { findNearMisses } from "@slipway/objects/check";
 import { type Diagnostic, diagnosticsOf } from "@slipway/objects/diagnostics";
 import * as yaml from "@slipway/objects/yaml";
 import type { InputHost } from "../host.ts";
+import { expandToAllKinds } from "../kind-modules/project-kinds.ts";
 import { defaultProgram } from "../program/default-program.ts";
 import { assertReadable, type DefinitionPlaces } from "../program/find-definitions.ts";
 import type { InputInspector, InputOptions } from "../read/options.ts";
@@ -47,9 +48,17 @@ export interface CheckReport extends JsonObject {
   readonly objects: number;
   /** Unreadable files first, then the warnings of reading, then in the order of the objects. */
   readonly diagnostics: readonly CheckFinding[];
+  /** Where the renders of kinds have ended early, unless that is among the diagnostics. It is absent if none has. */
+  readonly unchecked?: readonly Unchecked[];
 }
 
-type CheckOptions = InputOptions & { readonly schemas: readonly string[] };
+type Unchecked = Pick<Diagnostic, "file" | "line" | "column" | "message">;
+
+type CheckOptions = InputOptions & {
+  readonly schemas: readonly string[];
+  /** Whether a folder stands for the kinds at any depth in it, and their unchecked code is a warning. @default false */
+  readonly allKinds?: boolean | undefined;
+};
 
 /** A problem of the object at an index. */
 interface Found extends Pick<CheckFinding, "code" | "severity" | "field"> {
@@ -82,6 +91,8 @@ async function check(
   for (const path of schemas) assertReadable(resolve(host.cwd, path));
   const texts = new Map<string, string>();
   const unreadable: CheckFinding[] = [];
+  const unchecked: Unchecked[] = [];
+  const uncheckedWarnings: CheckFinding[] = [];
   const ofApps: Problem[] = [];
   const definitions: DefinitionPlaces[] = [{ named: schemas.map((path) => resolve(host.cwd, path)) }];
   const inspector: InputInspector = {
@@ -95,8 +106,15 @@ async function check(
       definitions.push({ named: [], programFolder: dirname(defaultProgram(path) ?? path) });
       for (const problem of problems) ofApps.push(problem);
     },
+    unchecked(module, { place, message, lacks }) {
+      const finding = toFinding(`${place ? join(dirname(module), place) : `${module}:1`}: ${message}`, host.cwd);
+      // A missing helm is the machine's fault, and not the project's.
+      if (options.allKinds && lacks !== "helm") uncheckedWarnings.push({ ...finding, code: "UNCHECKED_CODE" });
+      else unchecked.push({ file: finding.file, line: finding.line, column: finding.column, message });
+    },
   };
-  const read = await readInput(paths, host, { ...options, inspector });
+  const inputs = options.allKinds ? [...new Set(paths.flatMap((path) => expandToAllKinds(path, host.cwd)))] : paths;
+  const read = await readInput(inputs, host, { ...options, inspector });
   const compiled = [...read, ...new Set(read.flatMap(({ hooks }) => hooks ?? []))];
   const objects = compiled.map(({ value }) => value.toJSON()).map((value) => (isJsonObject(value) ? value : {}));
 
@@ -137,10 +155,11 @@ async function check(
   const diagnostics = [
     ...unreadable,
     ...Array.from(warnings, (text) => toFinding(text, host.cwd)),
+    ...uncheckedWarnings,
     ...located.map(({ finding }) => finding),
   ];
   await stopIfInterrupted(host.interrupted);
-  return { kubernetes: kubernetesRelease.replace(/^\D+/, ""), objects: objects.length, diagnostics };
+  return { kubernetes: kubernetesRelease.replace(/^\D+/, ""), objects: objects.length, diagnostics, ...(unchecked.length > 0 && { unchecked }) };
 }
 
 /** A warning that does not begin with its place has no file, and the line 0. */

@@ -38,9 +38,12 @@ export function createChildChecker(
   return {
     check(children) {
       const found = checkObjects(children, { ...options, findDefinitions: () => definitionsOf(children) });
-      const cutOff = findNearMisses(children)
-        .filter(({ index }) => children[index]?.kind === "Service")
-        .map((miss) => ({ ...miss, code: "UNMATCHED_SELECTOR", severity: "warning" }) as const);
+      // A name that only resembles a child's may be that of another object.
+      const cutOff = findNearMisses(children).flatMap((miss) => {
+        const isOfService = children[miss.index]?.kind === "Service";
+        if (!isOfService && !/\.(?:key|port|port\.name|port\.number)$/.test(miss.field)) return [];
+        return { ...miss, code: isOfService ? "UNMATCHED_SELECTOR" : "UNMATCHED_REFERENCE", severity: "warning" } as const;
+      });
       // The chart of a namespaced kind puts its namespace on every child.
       return [...found.filter(({ code }) => code !== "UNUSED_NAMESPACE" || scope !== "Namespaced"), ...cutOff];
     },

@@ -10,10 +10,24 @@ export function isSourceFile(path: string): boolean {
 
 /** The module at `path`, or those directly in that folder. Tests, helpers and generated types are none. */
 export function findKindModules(path: string): string[] {
-  const modules = findSources(path).filter((file) =>
-    file === path ? isKindModule(file) || !isStandInModule(file) : isKindModule(file) && !isFactory(file),
+  return withoutAliases(
+    findSources(path).filter((file) =>
+      file === path ? isKindModule(file) || !isStandInModule(file) : isKindModule(file) && !isFactory(file),
+    ),
   );
-  // A file such as index.ts may only pass on a kind that is among the others.
+}
+
+/** The modules of a folder and of all folders below it, except hidden ones, `node_modules` and `dist`. */
+export function findAllKindModules(folder: string): string[] {
+  const below = readdirSync(folder, { withFileTypes: true })
+    .filter((each) => each.isDirectory() && !/^\.|^(?:node_modules|dist)$/.test(each.name))
+    .map(({ name }) => join(folder, name))
+    .sort(byCodeUnit);
+  return withoutAliases([...findKindModules(folder), ...below.flatMap(findAllKindModules)]);
+}
+
+/** A file such as index.ts may only pass on a kind that is among the others. */
+function withoutAliases(modules: readonly string[]): string[] {
   return modules.filter((file) => {
     const { maker = file } = findKindSource(file) ?? {};
     return maker === file || !modules.includes(maker);

@@ -1,10 +1,10 @@
 /** The kind modules of the working folder, which stand in for a missing input and answer to their kinds' names. */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import type { SlipwayError } from "@slipway/objects";
 import { defaultProgram } from "../program/default-program.ts";
 import { usage } from "../usage.ts";
-import { findKindModules } from "./find-modules.ts";
+import { findAllKindModules, findKindModules } from "./find-modules.ts";
 import { describeKind } from "./kind-module.ts";
 
 /** The only kind module of a folder that has no program to run. */
@@ -19,6 +19,19 @@ export function findKindFolders(cwd: string): readonly string[] {
   return readdirSync(cwd, { withFileTypes: true })
     .filter((each) => each.isDirectory() && !/^\.|^node_modules$/.test(each.name))
     .flatMap(({ name }) => (modulesIn(cwd, name).length > 0 ? name : []));
+}
+
+/**
+ * Replaces a folder by the kind modules at any depth in it. Another input stays as it is.
+ *
+ * @throws {SlipwayError} `USAGE` if the folder has none
+ */
+export function expandToAllKinds(path: string, cwd: string): readonly string[] {
+  const folder = resolve(cwd, path);
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
+  const modules = findAllKindModules(folder).map((module) => relative(cwd, module));
+  if (modules.length > 0) return modules;
+  throw usage(`--all-kinds: ${folder} has no kind module. Such a module has: export default defineKind({ … }).`);
 }
 
 export function missingInput(cwd: string): SlipwayError {

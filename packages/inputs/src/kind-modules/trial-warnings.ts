@@ -1,5 +1,5 @@
 import { basename, dirname, resolve } from "node:path";
-import type { BuiltKind } from "@slipway/kinds/build";
+import type { BuiltKind, UncheckedCode } from "@slipway/kinds/build";
 import type { ChildChecker } from "@slipway/kinds/publish";
 import type { InputHost } from "../host.ts";
 import { textsWithDefinitions } from "../program/find-definitions.ts";
@@ -26,10 +26,12 @@ export function warningsTo(host: Host): (line: string) => void {
  * Warns of what the trial renders of kinds show.
  *
  * @param kinds by the paths of their modules
+ * @param onUnchecked is told of the code that no render has reached. Only with it are the project's stand-ins run.
  */
 export async function warnAfterTrials(
   kinds: ReadonlyMap<string, BuiltKind>,
   host: Pick<InputHost, "warn" | "cwd">,
+  onUnchecked?: (module: string, code: UncheckedCode) => void,
 ): Promise<void> {
   const { logTrials } = await import("@slipway/kinds/publish");
   const { describeBlockedReturns } = await import("./blocked-returns.ts");
@@ -67,7 +69,11 @@ export async function warnAfterTrials(
         .filter((file) => basename(dirname(file)) !== "imports")
         .map(readSource)
         .join("\n");
-      return { kind, isWhole: mayLosePatches, source: written, checks: { inputs, load } };
+      const inFull = onUnchecked && {
+        loadStandIns: async () => (await import("./project-stand-ins.ts")).loadProjectStandIns(module, host.cwd),
+        onUnchecked: (code: UncheckedCode) => onUnchecked(path, code),
+      };
+      return { kind, inFull, isWhole: mayLosePatches, source: written, checks: { inputs, load } };
     },
   );
   await logTrials(trials, warningsTo(host));

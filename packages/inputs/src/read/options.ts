@@ -1,4 +1,5 @@
 import type { DeploySet } from "@slipway/deploy";
+import type { UncheckedCode } from "@slipway/kinds/build";
 import type { KubeClient, SlipwayError } from "@slipway/objects";
 import type { Problem } from "../synth/synthesis.ts";
 
@@ -51,4 +52,6 @@ export interface InputInspector {
   unreadable(source: string, error: SlipwayError): void;
   /** What a program's Apps have found. The objects are not validated. */
   ran(program: string, problems: readonly Problem[]): void;
+  /** Code of a kind that no trial render has reached, even with the project's stand-ins. */
+  unchecked?(module: string, code: UncheckedCode): void;
 }

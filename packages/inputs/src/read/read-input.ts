@@ -49,7 +49,7 @@ export async function readInput(
   const read: (readonly Compiled[])[] = [];
   const build = async (): ReturnType<typeof loadKinds> => {
     const built = await loadKinds(modules, options.config, host);
-    await warnAfterTrials(built, host);
+    await warnAfterTrials(built, host, options.inspector?.unchecked);
     return built;
   };
   const kinds =

@@ -1,7 +1,7 @@
 import type { Problem, Synthesis } from "./synthesis.ts";
 
 /** The problem codes that `--allow` accepts, with descriptions. */
-export const allowable: Readonly<Partial<Record<Problem["code"] | "INPUT_WARNING" | "UNMATCHED_REFERENCE", string>>> = {
+export const allowable: Readonly<Partial<Record<Problem["code"] | "INPUT_WARNING" | "UNCHECKED_CODE" | "UNMATCHED_REFERENCE", string>>> = {
   CHART_HOOK: "a Helm hook or test that is written like any other object",
   DROPPED_NULL: "a null that would mean something to a cluster but is left out",
   DUPLICATE_OBJECT: "several constructs that produce the same object",
@@ -17,6 +17,7 @@ export const allowable: Readonly<Partial<Record<Problem["code"] | "INPUT_WARNING
   MISSING_NAME: "an object without a name",
   OUTPUT_COLLISION: "outputs that would overwrite each other",
   REMOVED_VERSION: "an apiVersion that Kubernetes has removed",
+  UNCHECKED_CODE: "code that no render has reached, in slipway check --all-kinds",
   UNKNOWN_FIELD: "a field that its kind does not have",
   UNKNOWN_KIND: "a kind or apiVersion that does not exist",
   UNMATCHED_REFERENCE: "a name, key or port that nearly matches another object, in slipway check",

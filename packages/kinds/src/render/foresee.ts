@@ -1,13 +1,12 @@
 /** Orders a kind with made-up specs and edits them, so that its author hears of a stall before any tenant does. */
 import { REPLACE_ON_CHANGE } from "@slipway/deploy/engine";
 import {
-  formatApiVersion,
+  formatJson,
   groupOf,
   type JsonObject,
   jsonEquals,
   type KubernetesObject,
   objectAt,
-  SlipwayError,
 } from "@slipway/objects";
 import { groupBy } from "@slipway/objects/facts";
 import type { KindSpec } from "../definition/kind-definition.ts";
@@ -20,14 +19,17 @@ import {
   specCheckOf,
   specValuesIn,
 } from "../schema/sample-edits.ts";
-import { renderOffline } from "./offline.ts";
+import type { Cast } from "./offline-play.ts";
 import type { Renderer } from "./renderer.ts";
 import { findStallingChange, type StallingChange } from "./stalling-change.ts";
 import type { ChildChecker } from "./trial/child-checker.ts";
 import { confirmChildDefects } from "./trial/confirm-defects.ts";
 import { findChildDefects } from "./trial/find-defects.ts";
 import { findIdleLines } from "./trial/idle-lines.ts";
+import { canAnswerInFull, makeUpAnswer } from "./trial/made-up-answer.ts";
+import { renderSample, type SampleOptions } from "./trial/render-sample.ts";
 import type { TrialResult } from "./trial/trial-result.ts";
+import { describeFailure, describeStops, type UncheckedCode } from "./trial/unchecked-code.ts";
 
 /** A kind that is published along with the one that nests it. */
 export type NestedKind = Pick<KindSpec, "group" | "kind" | "schema">;
@@ -37,6 +39,13 @@ interface Surroundings {
   readonly checker: ChildChecker | undefined;
   /** The text of the module's own files. */
   readonly source: string | undefined;
+  /** @default a `need` ends each render */
+  readonly cast?: Cast | undefined;
+}
+
+export interface Foreseen {
+  readonly warnings: readonly string[];
+  readonly unchecked: readonly UncheckedCode[];
 }
 
 interface Stall extends StallingChange {
@@ -54,10 +63,10 @@ const maxEditRenders = { plain: 150, withCharts: 24 } as const;
 export async function foreseeRenderProblems(
   kind: KindSpec,
   renderer: Renderer,
-  { nested, checker, source }: Surroundings,
-): Promise<readonly string[]> {
+  surroundings: Surroundings,
+): Promise<Foreseen> {
   const samples = new SpecSamples(kind.schema.spec);
-  const trial = new Trial(kind, renderer, samples, nested);
+  const trial = new Trial(kind, renderer, samples, surroundings);
   const orders: TrialResult[] = [];
   const stalls: Stall[] = [];
   const specs = samples.specs();
@@ -75,8 +84,7 @@ export async function foreseeRenderProblems(
   const rendered = [...trial.orders];
   const [first] = orders;
   if (first !== undefined && rendered.length === 0) {
-    const failsAlike = ({ spec, failure, hasRead }: TrialResult): boolean =>
-      !hasRead &&
+    const failsAlike = ({ spec, failure }: TrialResult): boolean =>
       failure !== undefined &&
       (failure === first.failure || !specValuesIn(kind.schema.spec, spec).some(isMadeUpValue));
     // The code may only refuse the form of a made-up string, or some of the choices.
@@ -85,34 +93,44 @@ export async function foreseeRenderProblems(
       ...samples.withUsualTexts(first.spec),
       ...choices.slice(0, 6).map((each) => samples.edited(first.spec, [each])),
     ];
-    for (const spec of first.hasRead ? [] : others) {
+    const isOwnFault = await trial.failInAnyCluster(orders);
+    for (const spec of isOwnFault ? others : []) {
       const order = await trial.order(spec, [], true);
       orders.push(order);
       if (order.failure !== undefined) continue;
       rendered.push(order);
       break;
     }
-    if (orders.every(failsAlike)) {
+    if (orders.every(failsAlike) && (await trial.failInAnyCluster(orders))) {
       const how = orders.every(({ failure }) => failure === first.failure) ? "fails in the same way" : "fails";
-      return [`${kind.kind} ${how} for every spec that was tried, so each instance would stall: ${first.failure}`];
+      const warning = `${kind.kind} ${how} for every spec that was tried, so each instance would stall: ${first.failure}`;
+      return { warnings: [warning], unchecked: [] };
     }
   }
   const defects = await confirmChildDefects(kind.kind, rendered, {
-    defectsOf: (order) => findChildDefects(order, kind, checker),
+    defectsOf: (order) => findChildDefects(order, kind, surroundings),
     variantsOf: (spec) => [...specs, ...samples.withUsualTexts(spec)],
     order: (spec) => trial.order(spec, [], true),
+    orderWithAnswers: (spec) => trial.orderWithAnswers(spec),
   });
-  return [
-    ...defects,
-    ...findIdleLines({ kind, orders: rendered, source, checker }),
-    ...describeStalls(kind.kind, stalls),
-  ];
+  const idleLines = (mayReadNames: boolean): readonly string[] =>
+    findIdleLines({ ...surroundings, kind, orders: rendered, mayReadNames });
+  const idle = idleLines(false).length === 0 ? [] : idleLines(await trial.mayReadNames(rendered));
+  const failed = rendered.length === 0 ? [first] : trial.failuresAfterNeeds.slice(0, 1);
+  return {
+    warnings: [...defects, ...idle, ...describeStalls(kind.kind, stalls)],
+    unchecked: [...describeStops(kind, rendered), ...failed.map((each) => describeFailure(kind, each))],
+  };
 }
 
 class Trial {
   /** The renders that have a result, and have seen no live children. */
   readonly orders: TrialResult[] = [];
+  /** The renders that have failed in code which only stand-ins have let them reach. */
+  readonly failuresAfterNeeds: TrialResult[] = [];
   readonly #kind: KindSpec;
+  readonly #source: string;
+  readonly #cast: Cast | undefined;
   readonly #renderer: Renderer;
   readonly #samples: SpecSamples;
   readonly #nested: ReadonlyMap<string, SpecCheck>;
@@ -120,7 +138,8 @@ class Trial {
   readonly #upgradeJobs = new Set<string>();
   #rendersLeft: number;
 
-  constructor(kind: KindSpec, renderer: Renderer, samples: SpecSamples, nested: readonly NestedKind[]) {
+  constructor(kind: KindSpec, renderer: Renderer, samples: SpecSamples, { nested, source = "", cast }: Surroundings) {
+    [this.#source, this.#cast] = [source, cast];
     [this.#kind, this.#renderer, this.#samples] = [kind, renderer, samples];
     this.#nested = new Map(nested.map(({ group, kind, schema }) => [`${group}/${kind}`, specCheckOf(schema.spec)]));
     this.#rendersLeft = kind.charts ? maxEditRenders.withCharts : maxEditRenders.plain;
@@ -131,46 +150,52 @@ class Trial {
    * @param isOnce whether helm runs once, which hides random output
    */
   async order(spec: JsonObject, observed: readonly JsonObject[] = [], isOnce = false): Promise<TrialResult> {
-    const { group, version, kind } = this.#kind;
-    const seen = { hasRead: false, hasObserved: false, hasSecrets: false, isPartial: false };
-    let selections: TrialResult["selections"] = [];
-    const render: Renderer["render"] = async (revision, code, input) => {
-      const result = await this.#renderer.render(revision, code, input);
-      if (result.outcome !== "rendered") return result;
-      seen.hasSecrets = Object.keys({ ...input.secrets, ...result.generated }).length > 0;
-      seen.hasObserved = result.asked?.length !== 0;
-      seen.isPartial = result.needs !== undefined;
-      selections = result.selections ?? [];
-      return result;
-    };
+    const order = await this.#render(spec, { observed }, isOnce);
+    if (observed.length > 0) return order;
+    if (order.failure === undefined) this.orders.push(order);
+    else if (order.isPlayed && !this.#mayBeRefusal(order) && (await this.#render(spec, { cast: undefined })).stop)
+      this.failuresAfterNeeds.push(order);
+    return order;
+  }
+
+  /** Renders a spec in a cluster where each `lookup` and `list` finds something. */
+  orderWithAnswers(spec: JsonObject): Promise<TrialResult> {
+    const mentioned = this.#source + formatJson(["sample", "default", spec, this.#kind.config ?? {}]);
+    return this.#render(spec, { makeUp: (lookup) => makeUpAnswer(lookup, mentioned) });
+  }
+
+  /** Whether renders would have failed in the same way, whatever they had found in the cluster. */
+  async failInAnyCluster(failed: readonly TrialResult[]): Promise<boolean> {
+    for (const order of failed) {
+      const { spec, failure, emptyReads, isPlayed } = order;
+      if ((isPlayed || emptyReads.length > 0) && this.#mayBeRefusal(order)) return false;
+      if (emptyReads.length === 0) continue;
+      if (!emptyReads.every(canAnswerInFull) || (await this.orderWithAnswers(spec)).failure !== failure) return false;
+    }
+    return true;
+  }
+
+  /** Whether what a `lookup` or a `list` finds may change the names in the children. */
+  async mayReadNames(orders: readonly TrialResult[]): Promise<boolean> {
+    const order = orders.find(({ emptyReads }) => emptyReads.length > 0);
+    if (order === undefined) return false;
+    const namesIn = ({ children }: TrialResult): string => String(formatJson(children).match(/"name": ?"[^"]*"/g));
+    return !order.emptyReads.every(canAnswerInFull) || namesIn(order) !== namesIn(await this.orderWithAnswers(order.spec));
+  }
+
+  /** Whether the module may have thrown on purpose, because it does not like a made-up value. */
+  #mayBeRefusal({ failure = "" }: TrialResult): boolean {
+    if (/: (?:Type|Reference)Error: /.test(failure)) return false;
+    return /\bthrow\b|\.parse\(|\bnew URL\(/.test(this.#source);
+  }
+
+  #render(spec: JsonObject, options: Omit<SampleOptions, "renderer">, isOnce = true): Promise<TrialResult> {
     const renderChart: Renderer["renderChart"] = async (request) => {
       const output = (await this.#renderer.renderChart?.({ ...request, isOnce })) ?? "";
       if (typeof output === "object") for (const name of output.upgradeJobs ?? []) this.#upgradeJobs.add(name);
       return output;
     };
-    const read = async (): Promise<readonly KubernetesObject[]> => {
-      seen.hasRead = true;
-      return [];
-    };
-    // With a uid, the instance counts as admitted, whatever the kind asks of names.
-    const metadata = { name: "sample", uid: "00000000-0000-4000-8000-000000000000" };
-    const instance = { apiVersion: formatApiVersion(group, version), kind, metadata, spec };
-    const options = {
-      renderer: { ...this.#renderer, render, renderChart },
-      revision: `${kind}.${group}`,
-      observed,
-      read,
-    };
-    try {
-      const { children, problems } = await renderOffline(this.#kind, instance, options);
-      const objects = children.map(({ value }) => ({ metadata: {}, ...objectAt(value.toJSON()) }) as KubernetesObject); // the render has checked them
-      const order = { spec, children: objects, compiled: children, problems, selections, ...seen };
-      if (observed.length === 0) this.orders.push(order);
-      return order;
-    } catch (error) {
-      if (!SlipwayError.isSlipwayError(error)) throw error;
-      return { spec, children: [], compiled: [], problems: [], selections, failure: error.message, ...seen };
-    }
+    return renderSample(this.#kind, spec, { renderer: { ...this.#renderer, renderChart }, cast: this.#cast, ...options });
   }
 
   /** Renders a spec, or if that fails, the spec without one of its optional fields. The other fields are still worth a try. */
@@ -198,7 +223,8 @@ class Trial {
       ];
     }
     // A render may observe a child in order to keep its value, or to refuse the edit in words of its own.
-    const seeing = ({ spec }: TrialResult): Promise<TrialResult> => this.order(spec, before.children, true);
+    const existing = [...before.played, ...before.children];
+    const seeing = ({ spec }: TrialResult): Promise<TrialResult> => this.order(spec, existing, true);
     return this.#compare(await seeing(before), await seeing(after), edit.field);
   }
 

@@ -22,6 +22,7 @@ import { publicNamesOf } from "./chart-read.ts";
 import { describeChild, whyChildForbidden } from "./forbidden-child.ts";
 import { metadataForRender } from "./instance-metadata.ts";
 import { isOfResource, offlineObjectSource } from "./offline-source.ts";
+import { type RenderStop, stopOf } from "./offline-stop.ts";
 import type { Lookup, Renderer, RenderInput } from "./renderer.ts";
 import { resolveRender } from "./resolver.ts";
 import { findStatusLeak } from "./status-leak.ts";
@@ -46,6 +47,8 @@ export interface OfflineRendering {
   readonly problems: readonly string[];
   /** What `need` lacks, and why `readyWhen` holds children up. @default nothing */
   readonly waiting?: readonly string[] | undefined;
+  /** Where a `need` has ended the render. @default it is complete */
+  readonly stop?: RenderStop | undefined;
 }
 
 /**
@@ -75,14 +78,17 @@ export async function renderOffline(
     source: offlineObjectSource(observed, options),
     secrets,
   };
-  const { children, status, needs, verdicts = [] } = await resolveRender(resolving, {});
+  const resolved = await resolveRender(resolving, {});
+  const { children, status, verdicts = [] } = resolved;
+  const needs = resolved.needs && secrets.mask(resolved.needs);
+  const stop = stopOf({ ...resolved, needs }, observed);
   const problems = [
     ...(needs === undefined ? findStatusProblems(kind, status, secrets) : []),
     ...findChildProblems(kind, namespace, children),
   ];
   const unready = verdicts.flatMap(({ key: [, kind, , name], waits }) => (waits ? `${kind}/${name}: ${waits}` : []));
-  const waiting = [...(needs === undefined ? [] : [needs]), ...unready].map((text) => secrets.mask(text));
-  return { children, status, problems, ...(waiting.length > 0 && { waiting }) };
+  const waiting = [...(needs === undefined ? [] : [needs]), ...unready.map((text) => secrets.mask(text))];
+  return { children, status, problems, ...(waiting.length > 0 && { waiting }), ...(stop && { stop }) };
 }
 
 function failure(message: string): SlipwayError {

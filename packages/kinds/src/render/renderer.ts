@@ -91,6 +91,8 @@ export type RenderResult =
       readonly isEarlyBundle?: boolean | undefined;
       /** What `need` lacks, as `waiting for …`. `children` is then incomplete, and `status` empty. */
       readonly needs?: string | undefined;
+      /** @internal Where that `need` is, as `file:line:column`. */
+      readonly needsAt?: string | undefined;
       /** @internal What `annotate` and `keepClaim` have found. Only a render with placeholders has it, because it is not masked. */
       readonly selections?: readonly Selection[] | undefined;
       /** What the rules of `readyWhen` say. @default there are none */

@@ -28,10 +28,12 @@ const standInModules: Plugin = {
  * Runs a module whose default export is a stand-in or a list of them. It is bundled first, so that each call sees its
  * files as they are now.
  *
+ * @param ownConsole what the module gets as `console`
  * @throws {KindError} `INVALID_KIND` with one problem per line.
  */
 export async function loadStandIns(
   module: string,
+  ownConsole: Console = console,
 ): Promise<{ standIns: readonly StandIn[]; files: readonly string[] }> {
   const { build } = await import("rolldown");
   const folder = dirname(module);
@@ -62,7 +64,7 @@ export async function loadStandIns(
   // Not `import()`, which the bundled command cannot use.
   const loaded: { default?: Partial<StandIn> | Partial<StandIn>[] } = {};
   try {
-    compileFunction(output[0].code, ["exports"], { filename: module })(loaded);
+    compileFunction(output[0].code, ["exports", "console"], { filename: module })(loaded, ownConsole);
   } catch (error) {
     fail(`${basename(module)}: ${(error as Error | undefined)?.message ?? error}`);
   }

@@ -8,6 +8,8 @@ interface Retrial {
   /** Other specs, in which a defect would vanish if this one were its cause. */
   variantsOf(spec: JsonObject): readonly JsonObject[];
   order(spec: JsonObject): Promise<TrialResult>;
+  /** Renders a spec in a cluster where each `lookup` and `list` finds something. */
+  orderWithAnswers(spec: JsonObject): Promise<TrialResult>;
 }
 
 /** Returns a warning for each defect that is the code's own. Only a doubtful one costs further renders. */
@@ -34,7 +36,11 @@ export async function confirmChildDefects(
   );
   const warnings: string[] = [];
   for (const [id, alike] of groupBy(found, ({ id }) => id)) {
-    const defect = alike.find(({ isExpectedIn }) => isExpectedIn === undefined) ?? alike[0];
+    const [defect = alike[0]] = alike.toSorted((a, b) => doubtOf(a) - doubtOf(b));
+    if (defect.mayFollowRead) {
+      const remaining = retrial.defectsOf(await retrial.orderWithAnswers(defect.spec));
+      if (!remaining.some((each) => each.id === id && each.evidence === defect.evidence)) continue;
+    }
     for (const spec of defect.isExpectedIn && holds(defect) ? retrial.variantsOf(defect.spec) : []) {
       if (!tried.has(JSON.stringify(spec)) && holds(defect)) add(await retrial.order(spec));
     }
@@ -43,4 +49,8 @@ export async function confirmChildDefects(
     warnings.push(`${kind}, for ${isAlways ? "every spec that was tried" : "some specs"}: ${defect.message}`);
   }
   return warnings;
+}
+
+function doubtOf({ mayFollowRead, isExpectedIn }: ChildDefect): number {
+  return (mayFollowRead ? 2 : 0) + (isExpectedIn ? 1 : 0);
 }

@@ -18,6 +18,7 @@ import { describeChild, secretsNotAllowed } from "../forbidden-child.ts";
 import { findGiveUpProblem } from "../given-up-fields.ts";
 import { whyChildForbiddenOffline } from "../offline.ts";
 import type { ChildChecker } from "./child-checker.ts";
+import { canAnswerInFull } from "./made-up-answer.ts";
 import type { TrialResult } from "./trial-result.ts";
 
 export interface ChildDefect {
@@ -28,6 +29,8 @@ export interface ChildDefect {
   readonly isExpectedIn?: ((other: TrialResult) => boolean) | undefined;
   /** What has to be the same in all renders that `isExpectedIn` selects. */
   readonly evidence?: string | undefined;
+  /** Whether the defect may be due to a `lookup` or a `list` that has found nothing. */
+  readonly mayFollowRead?: boolean | undefined;
 }
 
 type Steps = SpecValue["steps"];
@@ -35,7 +38,7 @@ type Steps = SpecValue["steps"];
 export function findChildDefects(
   order: TrialResult,
   kind: KindSpec,
-  checker: ChildChecker | undefined,
+  { checker, source = "" }: { readonly checker: ChildChecker | undefined; readonly source: string | undefined },
 ): readonly ChildDefect[] {
   const places = specValuesIn(kind.schema.spec, order.spec);
   const namespace = kind.scope === "Cluster" ? "" : "default";
@@ -56,7 +59,7 @@ export function findChildDefects(
       ...forbidden.map((message, at) => ({ id: `${child.apiVersion} ${child.kind} ${at}`, message })),
       ...(mark === undefined ? [] : [{ id: mark, message: `${describeChild(compiled)}: ${mark}` }]),
       ...own.flatMap(
-        (problem) => judge(problem, { compiled, child, order, places, schema: checker?.schemaOf(child) }) ?? [],
+        (problem) => judge(problem, { compiled, child, order, places, source, schema: checker?.schemaOf(child) }) ?? [],
       ),
     ];
   });
@@ -64,9 +67,24 @@ export function findChildDefects(
     for (const line of findUnprepared(order)) ofWhole.add(line);
   if (order.hasSecrets && !kind.creates.includes("secrets"))
     defects.push({ id: "secret()", message: secretsNotAllowed });
-  if (order.hasRead) return defects;
+  const mayFollowRead = order.emptyReads.length > 0;
   const isExpectedIn = places.some(isMadeUpValue) ? (): boolean => true : undefined;
-  return [...defects, ...Array.from(ofWhole, (message) => ({ id: message, message, isExpectedIn }))];
+  const messages = [...ofWhole].filter(
+    (message) =>
+      !mayLackUnknownField(order, message.includes("Required value")) &&
+      (message.includes("must be of type") || !textsIn(order.invented).some((text) => message.includes(JSON.stringify(text)))),
+  );
+  return [...defects, ...messages.map((message) => ({ id: message, message, isExpectedIn, mayFollowRead }))];
+}
+
+/** Whether a missing value may come from a custom resource, for which no made-up answer can show that. */
+function mayLackUnknownField({ emptyReads }: TrialResult, isMissing: boolean): boolean {
+  return isMissing && !emptyReads.every(canAnswerInFull);
+}
+
+function textsIn(value: JsonValue | undefined): readonly string[] {
+  if (typeof value === "string") return [value];
+  return Object.entries(value ?? {}).flatMap(([name, inner]) => (/^(?:apiVersion|kind|metadata)$/.test(name) ? [] : textsIn(inner)));
 }
 
 function isStep(child: KubernetesObject): boolean {
@@ -74,7 +92,7 @@ function isStep(child: KubernetesObject): boolean {
 }
 
 /** What a pass refuses before it writes anything, such as a dependency on no object. Every kind counts as served. */
-function findUnprepared({ children, compiled, isPartial }: TrialResult): readonly string[] {
+function findUnprepared({ children, compiled, stop }: TrialResult): readonly string[] {
   const kinds = children.map(({ apiVersion, kind }) => {
     const type = { ...parseApiVersion(apiVersion), kind };
     return { ...type, resource: "", verbs: [], namespaced: builtInScope(type) !== "Cluster" };
@@ -82,7 +100,7 @@ function findUnprepared({ children, compiled, isPartial }: TrialResult): readonl
   const plain = compiled.filter((_, index) => !isStep(children[index] as KubernetesObject)); // the lists are parallel
   try {
     const { targets } = prepare(plain, { set: { name: "sample", namespace: "default" }, kinds });
-    orderTargets(targets, new Map(), undefined, { isPartial: isPartial || plain.length < compiled.length });
+    orderTargets(targets, new Map(), undefined, { isPartial: stop !== undefined || plain.length < compiled.length });
     return [];
   } catch (error) {
     if (!SlipwayError.isSlipwayError(error)) throw error;
@@ -97,13 +115,16 @@ interface Subject {
   readonly order: TrialResult;
   /** The values in the made-up spec. */
   readonly places: readonly SpecValue[];
+  /** The text of the module's own files. */
+  readonly source: string;
 }
 
 /** Makes a defect of a child's problem, unless that comes from a made-up value or from the empty cluster. */
 function judge(
   { code, severity, field, fact }: ReturnType<ChildChecker["check"]>[number],
-  { compiled, child, schema, order, places }: Subject,
+  subject: Subject,
 ): ChildDefect | undefined {
+  const { compiled, child, schema, order, places } = subject;
   const steps = stepsOf(field);
   const value = readField(child, steps);
   const message = [describeChild(compiled), field, fact].filter(Boolean).join(": ");
@@ -120,16 +141,36 @@ function judge(
   if (sources.some(isMadeUpValue)) return undefined;
   const isScalar = value !== undefined && typeof value !== "object";
   const isBlank = isScalar && (!value || String(value).includes("undefined"));
-  if ((order.hasRead && !isScalar) || (isBlank && (order.hasRead || order.hasObserved))) return undefined;
-  if (severity === "warning" && order.isPartial) return undefined;
+  const isMissing = isScalar ? isBlank : Object.keys(value ?? {}).length === 0 || fact.includes("Required value");
+  const isReference = code === "UNMATCHED_REFERENCE";
+  if ((isBlank && order.hasObserved) || mayLackUnknownField(order, isMissing || isReference)) return undefined;
+  if (typeof value === "string" && isInvented(value, order)) return undefined;
+  if (isReference && mayGetTarget(String(value), subject)) return undefined;
+  if (severity === "warning" && order.stop !== undefined) return undefined;
+  const found = { ...certain, mayFollowRead: order.emptyReads.length > 0 && (!isScalar || isBlank || isReference) };
   const isOffered = typeof value === "string" && sources.length > 0; // as a default, or in an enum
-  if (severity === "error" && (isOffered || !places.some(isMadeUpValue))) return certain;
+  if (severity === "error" && (isOffered || !places.some(isMadeUpValue))) return found;
   const isExpectedIn = (other: TrialResult): boolean =>
     other.compiled.some(
       ({ component }, index) =>
         component === compiled.component && (!isScalar || readField(other.children[index] ?? {}, steps) !== undefined),
     );
-  return { ...certain, isExpectedIn, evidence: JSON.stringify([fact, isScalar && value]) };
+  return { ...found, isExpectedIn, evidence: JSON.stringify([fact, isScalar && value]) };
+}
+
+/** Whether a text is made from one that a stand-in has returned. A very short one would be part of many by chance. */
+function isInvented(value: string, { invented }: TrialResult): boolean {
+  return textsIn(invented).some((text) => (text.length < 4 ? value === text : value.includes(text)));
+}
+
+/** Whether a key or a port that is missing here may come from a tenant's spec, or appear once a child is live. */
+function mayGetTarget(name: string, { order, places, source }: Subject): boolean {
+  const hasTenantsKeys = order.children.some((each) =>
+    [each.data, each.stringData].some((data) => isPassedOn(data, places, true)),
+  );
+  const word = name.replaceAll(/\W/g, ".");
+  const asProperty = new RegExp(`[{,.]\\s*${word}\\s*[:=,}]|["']${word}["']\\]?\\s*[:=]`);
+  return hasTenantsKeys || (order.hasObserved && asProperty.test(source));
 }
 
 /** Splits a path such as `spec.ports[0].name`, `limits[cpu]` or `limits["cpu"]`. */

@@ -20,6 +20,8 @@ interface Trials {
   /** The text of the module's own files, if it is known. */
   readonly source: string | undefined;
   readonly checker: ChildChecker | undefined;
+  /** Whether what a `lookup` or a `list` finds may change the names in the children. */
+  readonly mayReadNames: boolean;
 }
 
 export function findIdleLines(trials: Trials): readonly string[] {
@@ -140,7 +142,7 @@ function whyNoName(
   noun: string,
   pattern: string,
   namesOf: (order: TrialResult) => readonly string[],
-  { kind, orders, source }: Trials,
+  { kind, orders, source, mayReadNames }: Trials,
 ): string | undefined {
   const wordsOf = (text: string): readonly string[] => text.replaceAll("{name}", "").match(/[a-z]{3,}/gi) ?? [];
   const names = [...new Set(orders.flatMap(namesOf))];
@@ -149,10 +151,10 @@ function whyNoName(
     .concat(JSON.stringify([kind.config, kind.schema.spec, names]));
   const written = new Set(wordsOf(elsewhere ?? pattern));
   const strange = wordsOf(pattern).filter((word) => !written.has(word));
-  const isWhole = orders.every(({ hasRead, isPartial }) => !hasRead && !isPartial);
+  const isWhole = !mayReadNames && orders.every(({ stop }) => stop === undefined);
   const hasNoInput = orders.every(
-    ({ spec, hasObserved }) =>
-      !hasObserved && Object.keys({ ...spec, ...objectAt(kind.schema.spec, "properties") }).length === 0,
+    ({ spec, asked }) =>
+      asked.length === 0 && Object.keys({ ...spec, ...objectAt(kind.schema.spec, "properties") }).length === 0,
   );
   const isSteady =
     !kind.charts && names.length > 0 && orders.every((order) => new Set(namesOf(order)).size === names.length);
