@@ -31,6 +31,7 @@ test("init writes a project and keeps what is there", async () => {
   expect((await readdir(folder)).sort()).toEqual([
     ".gitattributes",
     ".gitignore",
+    "README.md",
     "imports",
     "main.test.mjs",
     "main.ts",

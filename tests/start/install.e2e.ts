@@ -29,7 +29,7 @@ const sourceIn = (project: string): string => JSON.parse(read(project, "package.
 
 /** Takes a project from `init` through its installation, type check and test, and then `dev`, `apply` and `delete`. */
 async function useProject(project: string, manager: string, slipway: string): Promise<void> {
-  await user.run(`${manager} install && ${manager} run typecheck && ${manager} test`, project);
+  await user.run(`${manager} install && ${manager} run check && ${manager} test`, project);
   await user.start(`${slipway} dev --port 0`, project, devIsReady);
   const run = (args: string) => user.run(`KUBECONFIG=.slipway/kubeconfig ${slipway} ${args}`, project);
   const client = await HttpsClient.fromKubeconfig(join(project, ".slipway/kubeconfig"));
@@ -60,7 +60,7 @@ test("the commands of Start a project lead from an empty folder to a program tha
       exported = ""; // the reader opens a second terminal
     }
   }
-  await user.run("npm run typecheck && npm test", cwd);
+  await user.run("npm run check && npm test", cwd);
   expect(await user.run("KUBECONFIG=.slipway/kubeconfig npx slipway delete main.ts --yes", cwd)).toContain("3 deleted");
 });
 
@@ -73,7 +73,7 @@ test.runIf(findProgram("kubectl"))("the tutorial leads from the tarball to a tes
 test("the project of init --platform passes its checks, has current imports, and serves its own kinds", async () => {
   const project = await user.folder("platform");
   await user.run(`npm init -y && npm install ${tarball} && npx slipway init --platform && npm install`, project);
-  const report = await user.run("npm run typecheck && npm test", project);
+  const report = await user.run("npm run check && npm test", project);
   const shipped = await user.run("cat node_modules/slipway/packages/cli/examples/platform/tests/*.test.mjs", project);
   const declared = shipped.match(/^test\(/gm)?.length ?? Number.NaN;
   expect(report).toContain(`pass ${findProgram("helm") ? declared : declared - 1}\n`);

@@ -52,5 +52,5 @@ export async function followChapters(reader: Reader, pods: "real" | "simulated")
   await reader.follow(9);
   expect(await get("kinddefinitions", ".items[*].metadata.name")).toBe("");
   expect(reader.remaining).toEqual([]);
-  await reader.run("npm run typecheck\nnpm test");
+  await reader.run("npm run check\nnpm test");
 }

@@ -52,7 +52,7 @@ async function init(folder: string, flags: InitFlags, host: CliHost): Promise<0>
   const imports = posix.join(template.sources, "imports");
   const types = kubernetesTypeFiles(await loadDescriptions(), core);
   const files = projectFiles(core, command, template);
-  const readme = await nameReadme(folder, files.get("README.md"));
+  const readme = await nameReadme(folder, flags.platform ? "PLATFORM.md" : "SLIPWAY.md", files.get("README.md"));
   for (const [name, text] of files) {
     const file = name === "README.md" ? readme : name;
     if (types.has(posix.relative(imports, file))) continue; // the example's own copy lacks the descriptions
@@ -70,9 +70,9 @@ async function init(folder: string, flags: InitFlags, host: CliHost): Promise<0>
 }
 
 /** A repository often starts with a README of its own, which must not keep the template's instructions from the user. */
-async function nameReadme(folder: string, text = ""): Promise<string> {
+async function nameReadme(folder: string, otherName: string, text = ""): Promise<string> {
   const present = await readFile(join(folder, "README.md"), "utf8").catch(() => text);
-  return present.startsWith(text.split("\n", 1)[0] ?? "") ? "README.md" : "PLATFORM.md";
+  return present.startsWith(text.split("\n", 1)[0] ?? "") ? "README.md" : otherName;
 }
 
 async function writeManifest(folder: string, template: Template, { stdout }: CliHost): Promise<CompletedManifest> {

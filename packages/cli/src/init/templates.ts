@@ -1,9 +1,9 @@
 /** The projects that `slipway init` can write. */
-import { posix } from "node:path";
 import type { JsonObject } from "@slipway/objects";
 import { kindFiles } from "./kind-files.ts";
 import { platformFiles } from "./platform-files.ts";
 import { programFiles } from "./program-files.ts";
+import { kindReadme, programReadme } from "./readmes.ts";
 
 export interface Template {
   /** `core` and `command` are the project's names for the core library and for the command's package. */
@@ -20,21 +20,23 @@ export interface Template {
   readonly environments?: JsonObject;
 }
 
-const checks = { typecheck: "tsc", test: "node --test" };
+function checkScripts(input: string): Readonly<Record<string, string>> {
+  return { check: `tsc && slipway check --strict ${input}`, typecheck: "tsc", test: "node --test" };
+}
 
 export const templates: Readonly<Record<"program" | "kind" | "platform", Template>> = {
   program: {
-    files: programFiles,
+    files: (core, command) => [...programFiles(core, command), ["README.md", programReadme]],
     sources: ".",
     hasKinds: false,
-    scripts: { synth: "slipway synth main.ts", ...checks },
+    scripts: { synth: "slipway synth main.ts", ...checkScripts("main.ts") },
     firstScript: "synth",
   },
   kind: {
-    files: kindFiles,
+    files: (core, command) => [...kindFiles(core, command), ["README.md", kindReadme]],
     sources: ".",
     hasKinds: true,
-    scripts: { synth: "slipway synth web-app.ts", ...checks, render: "slipway kinds render web-app.ts shop.yaml" },
+    scripts: { synth: "slipway synth web-app.ts", ...checkScripts("--all-kinds"), render: "slipway kinds render web-app.ts shop.yaml" },
     firstScript: "render",
     hint: "To run the kind without a cluster: node_modules/.bin/slipway dev",
   },
@@ -47,7 +49,7 @@ export const templates: Readonly<Record<"program" | "kind" | "platform", Templat
       import: "slipway import kinds --output kinds/imports",
       "import:chart": "slipway import charts/memcached --output kinds/imports",
       "import:operator": "slipway import operators --output kinds/imports",
-      ...checks,
+      ...checkScripts("--all-kinds --config environments/dev.yaml"),
     },
     firstScript: "start",
     hint: "README.md leads from there to a Site in your cluster.",
@@ -81,10 +83,11 @@ function ignoredBy({ hasKinds }: Template): string {
 
 /** The files of a new project, by name, except package.json and the types of the built-in kinds. */
 export function projectFiles(core: string, command: string, template: Template): ReadonlyMap<string, string> {
-  const include = [posix.join(template.sources, "*.ts")];
+  // The generated classes are many, so the compiler reads only those that the code imports.
+  const sources = { include: ["**/*.ts", "**/*.mts"], exclude: ["**/node_modules", "**/imports", "dist"] };
   return new Map([
     ...template.files(core, command),
-    ["tsconfig.json", `${JSON.stringify({ compilerOptions, include }, undefined, 2)}\n`],
+    ["tsconfig.json", `${JSON.stringify({ compilerOptions, ...sources }, undefined, 2)}\n`],
     [".gitignore", ignoredBy(template)],
     [
       ".gitattributes",
