@@ -255,7 +255,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "index.ts main.ts testing.ts",
     "commands help.ts",
     "clusters",
-    "dev explain init launch serve synth",
+    "dev explain init launch schemas serve synth",
     "kinds",
     "plan",
     "flags logs",
@@ -278,6 +278,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   ],
   "kinds/src": [
     "index.ts definitions.ts renames.ts node",
+    "tenants",
     "controller",
     "preview",
     "instances",

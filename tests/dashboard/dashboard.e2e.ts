@@ -1,6 +1,8 @@
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Locator } from "playwright-core";
 import { beforeAll, expect, test } from "vitest";
+import { parse } from "yaml";
 import { patience, useBrowser, type Visitor } from "./browser.ts";
 import { serve, slipway } from "./commands.ts";
 import { useDev } from "./dev-site.ts";
@@ -36,6 +38,18 @@ async function beginEdit(name: string): Promise<{ user: Visitor; path: string }>
   await user.field("Replicas").fill("3");
   return { user, path };
 }
+
+test("the form gives its whole manifest as a file that the cluster accepts, and saves nothing", async () => {
+  const user = await beginOrder(dev.link, "default", "for-git");
+  await user.button("Manifest").click();
+  await user.see(/kind: Website/, user.page.getByRole("dialog"));
+  await user.expectAccessible();
+  const [download] = await Promise.all([user.page.waitForEvent("download"), user.button("Download").click()]);
+  expect(download.suggestedFilename()).toBe("for-git.yaml");
+  expect(user.writes).toEqual([]);
+  await dev.site.send("POST", websitesIn("default"), parse(await readFile(await download.path(), "utf8")));
+  await expectOrdered("default", "for-git");
+});
 
 test("the user of a Tenant finds its namespace, and orders a database by keyboard", async () => {
   const { site } = dev;

@@ -8,6 +8,7 @@ import type { RenderFlags } from "../kinds/render-command.ts";
 import type { RolloutFlags } from "../kinds/rollout-commands.ts";
 import type { RunFlags } from "../kinds/run-command.ts";
 import type { StatusFlags } from "../kinds/status-command.ts";
+import type { SchemasFlags } from "../schemas/schemas-command.ts";
 import { collect, configOption } from "../usage.ts";
 
 const forLists = () => import("../clusters/kind-commands.ts");
@@ -132,6 +133,19 @@ export const kindsCommand: CliCommand = {
             ? (await forLists()).goOn("resume", kind, flags, host)
             : (await import("../kinds/rollout-commands.ts")).runResume(kind, flags, host),
         ),
+      );
+    addClusterFlags(kinds.command("schemas"))
+      .description("Write each kind's CRD, JSON Schema and page in Markdown, for tenants' editors and CI.")
+      .argument("[path...]", "kind modules, or folders of them (default: the project's kinds)")
+      .option("--cluster", "take the kinds that the cluster serves; implied by --env, --context and --kubeconfig")
+      .option("-o, --output <folder>", "the output folder", "schemas")
+      .option("--check", "write nothing and show what would change")
+      .addHelpText(
+        "after",
+        "\nExamples:\n  slipway kinds schemas\n  slipway kinds schemas --context production --check\n  slipway check shop.yaml --schemas schemas",
+      )
+      .action((paths: readonly string[], flags: SchemasFlags) =>
+        run(async () => (await import("../schemas/schemas-command.ts")).writeSchemas(paths, flags, host)),
       );
     kinds
       .command("argocd-health")

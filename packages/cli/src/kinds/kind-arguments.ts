@@ -1,10 +1,12 @@
 /** Lets every command take a kind as its module or by its name, and find the only kind of a project by itself. */
 
+import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import {
   defaultKindModule,
   defaultProgram,
   describeKind,
+  findKindModules,
   findModuleOfKind,
   isKindModule,
   mayNameKind,
@@ -77,4 +79,13 @@ async function useSetOfKind(command: Command, name: string, host: CliHost): Prom
   if (set === undefined) return;
   command.setOptionValue("set", set.name).setOptionValue("namespace", flags.namespace ?? set.namespace);
   command.processedArgs = command.processedArgs.map((each) => (each === name ? undefined : each));
+}
+
+/** The kind modules that an argument names, as a file or as their folder. */
+export function modulesAt(given: string, cwd: string): readonly string[] {
+  const path = resolve(cwd, given);
+  if (isKindModule(path)) return [path];
+  const modules = statSync(path, { throwIfNoEntry: false })?.isDirectory() ? findKindModules(path) : [];
+  if (modules.length === 0) throw usage(`${given}: no kind is found there. Pass a kind module, or a folder of them.`);
+  return modules;
 }

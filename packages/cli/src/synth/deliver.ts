@@ -4,7 +4,6 @@ import {
   describeLeftOut,
   describeLeftovers,
   describeOverwritten,
-  type FolderChange,
   findObjectProblems,
   findStaleIndexes,
   planFiles,
@@ -13,11 +12,11 @@ import {
   type SynthResult,
   shortPath,
   sortProblems,
-  writeFolder,
 } from "@slipway/inputs/synth";
 import { type ExitCode, exitCodes } from "../exit-codes.ts";
 import type { SynthArguments } from "./arguments.ts";
-import { colorDiff, formatDiff } from "./format-diff.ts";
+import { checkFolders, type PlannedFolder, updateFolder } from "./deliver-folder.ts";
+import { formatDiff } from "./format-diff.ts";
 import { formatAllowed, formatDoubts, formatErrors } from "./format-problems.ts";
 import { warnOfSecrets } from "./secret-files.ts";
 import type { SynthHost } from "./synth-host.ts";
@@ -89,15 +88,16 @@ export function deliver(syntheses: readonly Synthesis[], options: DeliveryOption
   }
   if (stale.some(({ isError }) => isError)) return exitCodes.failure;
   host.stdout.write(stream);
-  return options.check ? check(results, host) : write(results, host);
+  if (options.check) return checkFolders(results, { command: "slipway synth", formatDiff }, host);
+  for (const result of results) {
+    host.stderr.write(warnOfSecrets(result.syntheses, shortPath(result.folder, host.cwd)));
+    updateFolder(result, host);
+  }
+  return exitCodes.success;
 }
 
-interface FolderResult {
+interface FolderResult extends PlannedFolder {
   readonly syntheses: readonly Synthesis[];
-  readonly folder: string;
-  readonly files: ReturnType<typeof planFiles>;
-  readonly folders: readonly string[];
-  readonly plan: ReturnType<typeof planFolder>;
 }
 
 /** One for each output folder. Everything is rendered and compared before the first is written. */
@@ -127,54 +127,3 @@ function planFolders(
   });
 }
 
-function write(results: readonly FolderResult[], host: SynthHost): ExitCode {
-  for (const result of results) {
-    const { folder, files, plan } = result;
-    writeFolder(folder, plan, result);
-    const short = shortPath(folder, host.cwd);
-    for (const { action, name } of plan.changes)
-      host.stdout.write(`${short}/${name}${action === "remove" ? " removed" : ""}\n`);
-    host.stderr.write(
-      `${warnOfSecrets(result.syntheses, short)}${short}: ${summarize(files.length, plan.changes, "removed")}\n`,
-    );
-  }
-  return exitCodes.success;
-}
-
-function check(results: readonly FolderResult[], host: SynthHost): ExitCode {
-  let isCurrent = true;
-  for (const { folder, files, plan } of results) {
-    const short = shortPath(folder, host.cwd);
-    for (const change of plan.changes) {
-      const diff = formatDiff(change, `${short}/${change.name}`);
-      host.stdout.write(host.hasColors === true ? colorDiff(diff) : diff);
-    }
-    if (plan.changes.length === 0) {
-      host.stderr.write(`${short}: up to date, ${count(files.length, "file")}\n`);
-      continue;
-    }
-    isCurrent = false;
-    host.stderr.write(
-      `error: ${short} is out of date: ${summarize(files.length, plan.changes, "to remove")}. Run slipway synth without --check.\n`,
-    );
-  }
-  return isCurrent ? exitCodes.success : exitCodes.failure;
-}
-
-/** `5 files, 1 new, 2 changed; 1 obsolete file removed`. */
-function summarize(files: number, changes: readonly FolderChange[], removal: string): string {
-  const [created = 0, updated = 0, removed = 0] = ["create", "update", "remove"].map(
-    (action) => changes.filter((change) => change.action === action).length,
-  );
-  return [
-    count(files, "file"),
-    changes.length === 0 ? ", nothing changed" : "",
-    created > 0 ? `, ${created} new` : "",
-    updated > 0 ? `, ${updated} changed` : "",
-    removed > 0 ? `; ${count(removed, "obsolete file")} ${removal}` : "",
-  ].join("");
-}
-
-function count(number: number, noun: string): string {
-  return `${number} ${noun}${number === 1 ? "" : "s"}`;
-}

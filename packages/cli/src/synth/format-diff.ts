@@ -26,6 +26,14 @@ const MAX_EDITS = 20_000;
  * and `*** (after)`.
  */
 export function formatDiff(change: FolderChange, path: string): string {
+  return formatTextDiff(change, path, (before, after) => hideSecrets(hideCode(before), hideCode(after), path));
+}
+
+/** Returns both texts as they may be shown, or `undefined` if a Secret in them cannot be masked. */
+type Mask = (before: string, after: string) => readonly [string, string] | undefined;
+
+/** Like {@link formatDiff}, for files that need not be manifests. Without `mask`, it hides nothing. */
+export function formatTextDiff(change: FolderChange, path: string, mask: Mask = (...texts) => texts): string {
   const from = change.before === undefined ? "/dev/null" : path;
   const to = change.after === undefined ? "/dev/null" : path;
   const head = `--- ${from}\n+++ ${to}\n`;
@@ -33,7 +41,7 @@ export function formatDiff(change: FolderChange, path: string): string {
   const withLf = (text: string | undefined): string | undefined => text?.replaceAll("\r\n", "\n");
   if (change.before !== change.after && withLf(change.before) === withLf(change.after))
     return `${head}# Only the line endings differ. If Git converts them, add "* text=auto eol=lf" to .gitattributes.\n`;
-  const texts = hideSecrets(hideCode(change.before ?? ""), hideCode(change.after ?? ""), path);
+  const texts = mask(change.before ?? "", change.after ?? "");
   if (texts === undefined) return `${head}# It holds a Secret and is not YAML, so it is not shown.\n`;
   const [before, after] = texts;
   if (before === after) return `${head}# Only the layout differs.\n`;

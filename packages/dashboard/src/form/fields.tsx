@@ -15,7 +15,7 @@ import {
   YamlField,
 } from "./inputs.tsx";
 import { idOf } from "./problems.ts";
-import { describeRange } from "./range.ts";
+import { describeRange } from "@slipway/objects/facts";
 import { blankValue, controlFor, isImmutable, memberSchema, orderedMembers, withDefaults } from "./schema.ts";
 import { labelOf } from "./wording.ts";
 

@@ -12,6 +12,8 @@ import type { Draft } from "./draft.ts";
 import { Members } from "./fields.tsx";
 import { reveal, useFocus } from "./focus.ts";
 import { Labelled, messagesAt } from "./inputs.tsx";
+import { manifestOf } from "./manifest.ts";
+import { ManifestDialog } from "./manifest-dialog.tsx";
 import { idOf, nameId, type Problem } from "./problems.ts";
 import { readParent, readSaved } from "./requests.ts";
 import { countOf, Review } from "./review.tsx";
@@ -79,11 +81,11 @@ function OrderForm({
 
   const review = (event: SubmitEvent): void => {
     event.preventDefault();
-    // Text that cannot be read is not in the draft, so going on would drop it.
-    const unreadable = (event.currentTarget as HTMLElement).querySelector<HTMLElement>("[data-unreadable=true]");
-    if (unreadable !== null) reveal(unreadable);
-    else if (!isBusy) void order.review();
+    if (confirmReadable(event.currentTarget as HTMLFormElement) && !isBusy) void order.review();
   };
+  const [showsManifest, setShowsManifest] = useState(false);
+  const showManifest = (form: HTMLFormElement | null): void =>
+    setShowsManifest(form?.reportValidity() === true && confirmReadable(form));
   const save = async (): Promise<void> => {
     if (isBusy || !(await order.save())) return;
     order.discard();
@@ -158,14 +160,25 @@ function OrderForm({
           <button type="submit" ref={submit} class="button primary" aria-busy={isBusy}>
             {isBusy ? "Checking…" : "Review"}
           </button>
+          <button type="button" class="button" onClick={(event) => showManifest(event.currentTarget.form)}>
+            Manifest
+          </button>
           <button type="button" class="button" onClick={cancel}>
             Cancel
           </button>
           <span class="field-hint">{countOf(order)}</span>
         </div>
       </form>
+      {showsManifest && <ManifestDialog manifest={manifestOf(kind, namespace, draft)} onClose={() => setShowsManifest(false)} />}
     </div>
   );
+}
+
+/** Reveals any text that cannot be read. It is not in the draft, so going on would drop it. */
+function confirmReadable(form: HTMLFormElement): boolean {
+  const unreadable = form.querySelector<HTMLElement>("[data-unreadable=true]");
+  if (unreadable !== null) reveal(unreadable);
+  return unreadable === null;
 }
 
 const noProblems: readonly Problem[] = [];

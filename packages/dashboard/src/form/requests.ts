@@ -8,6 +8,7 @@ import { shownSpec } from "./former-names.ts";
 export interface Saved {
   readonly uid: string;
   readonly resourceVersion: string;
+  readonly metadata: JsonObject;
   /** As the form shows it. */
   readonly spec: JsonObject;
   readonly storedSpec: JsonObject;
@@ -25,6 +26,7 @@ export async function readSaved({ kind, namespace, name }: Target): Promise<Save
   return {
     uid: textAt(object, "metadata", "uid"),
     resourceVersion: textAt(object, "metadata", "resourceVersion"),
+    metadata: objectAt(object, "metadata"),
     spec: shownSpec(spec, kind),
     storedSpec: spec,
   };

@@ -1,8 +1,8 @@
 import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue, jsonEquals } from "@slipway/objects";
+import type { RangeKeywords } from "@slipway/objects/facts";
 
 /** The keywords of an OpenAPI schema that decide what a form shows. */
-export interface Schema {
-  readonly type?: string;
+export interface Schema extends RangeKeywords {
   readonly description?: string;
   readonly format?: string;
   readonly default?: JsonValue;
@@ -11,16 +11,6 @@ export interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly additionalProperties?: Schema | boolean;
   readonly items?: Schema;
-  readonly minimum?: number | bigint;
-  readonly maximum?: number | bigint;
-  readonly exclusiveMinimum?: boolean;
-  readonly exclusiveMaximum?: boolean;
-  readonly minLength?: number;
-  readonly maxLength?: number;
-  readonly minItems?: number;
-  readonly maxItems?: number;
-  readonly minProperties?: number;
-  readonly maxProperties?: number;
   readonly "x-kubernetes-int-or-string"?: boolean;
   readonly "x-kubernetes-validations"?: readonly { readonly rule: string }[];
   readonly "x-cozystack-options"?: { readonly source?: string };

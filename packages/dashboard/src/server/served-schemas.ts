@@ -1,6 +1,7 @@
 /** The schemas that a cluster publishes to every user. Tenants may not read KindDefinitions, which hold code and settings. */
 import { text as readText } from "node:stream/consumers";
 import type { Transport } from "@slipway/deploy/client";
+import { isInstanceSchema } from "@slipway/kinds/definitions";
 import { type GroupVersionKind, type JsonObject, objectAt, objectsAt, textAt } from "@slipway/objects";
 
 export const applicationGroup = "apps.cozystack.io";
@@ -49,13 +50,8 @@ function kindsOf(schema: JsonObject): readonly JsonObject[] {
   return objectsAt(schema, "x-kubernetes-group-version-kind");
 }
 
-/** A kind written in TypeScript shows in the status fields that its controller adds. */
 function isOfPlatform(schema: JsonObject): boolean {
-  const status = objectAt(schema, "properties", "status", "properties");
-  return (
-    kindsOf(schema).some(({ group }) => group === applicationGroup) ||
-    ["children", "reconciled", "revision"].every((name) => name in status)
-  );
+  return kindsOf(schema).some(({ group }) => group === applicationGroup) || isInstanceSchema(schema);
 }
 
 export function parseObject(text: string): JsonObject | undefined {

@@ -119,9 +119,11 @@ async function check(
   const objects = compiled.map(({ value }) => value.toJSON()).map((value) => (isJsonObject(value) ? value : {}));
 
   const { warn } = host;
+  const crdOfKind = sources.length > 0 ? (await import("@slipway/kinds/definitions")).crdOfKind : undefined;
   const checking: CheckerOptions = {
+    crdOfKind,
     places: definitions,
-    definitions: [...(await crdsOfKinds(objects)), ...(await definitionsAtUrls(sources.filter(isUrl), host))],
+    definitions: [...(await crdsOfKinds(objects)), ...(await definitionsAtUrls(sources.filter(isUrl), host, crdOfKind))],
     warn,
     libraries: await librariesFor(objects),
   };

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { byCodeUnit, type JsonObject, SlipwayError } from "@slipway/objects";
 import { readKindDefinition } from "@slipway/objects/check";
 import { readTextFileSync } from "@slipway/objects/node";
@@ -18,6 +18,8 @@ interface Reader {
   warn(message: string): void;
   /** Whether a named path is of use without definitions, and so needs no warning. @default false */
   readonly mayBeEmpty?: (path: string) => boolean;
+  /** Returns the CRD that serves a KindDefinition's instances, unless it is malformed. @default KindDefinitions are passed over */
+  readonly crdOfKind?: ((definition: JsonObject) => JsonObject | undefined) | undefined;
 }
 
 /**
@@ -27,7 +29,10 @@ interface Reader {
  * files may be unrelated, such as Helm templates, so they only cause warnings.
  */
 export function* findDefinitions({ named, programFolder }: DefinitionPlaces, reader: Reader): Generator<JsonObject> {
-  const read = (file: string): JsonObject[] => definitionsIn(readTextFileSync(file), file, reader);
+  // A KindDefinition that merely lies beside a program may be the output of any earlier run.
+  const readerOf = (file: string): Reader =>
+    named.some((path) => `${file}${sep}`.startsWith(join(path, sep))) ? reader : { ...reader, crdOfKind: undefined };
+  const read = (file: string): JsonObject[] => definitionsIn(readTextFileSync(file), file, readerOf(file));
   const search = (path: string, isRecursive = true): JsonObject[] =>
     orWarn(reader, () => {
       const { files, folders } = list(path);
@@ -38,13 +43,19 @@ export function* findDefinitions({ named, programFolder }: DefinitionPlaces, rea
     const { files, folders } = list(path);
     const found = [...files.flatMap(read), ...folders.flatMap((folder) => search(folder))];
     if (found.length === 0 && reader.mayBeEmpty?.(path) !== true)
-      reader.warn(`${path}: no CustomResourceDefinition or ApplicationDefinition found.`);
+      reader.warn(describeNoDefinitions(path, reader));
     yield* found;
   }
   if (programFolder === undefined) return;
   yield* search(programFolder, false);
   const crds = join(programFolder, "crds");
   if (existsSync(crds) && !named.includes(crds)) yield* search(crds);
+}
+
+export function describeNoDefinitions(source: string, { crdOfKind }: Reader): string {
+  const fact = `${source}: no CustomResourceDefinition or ApplicationDefinition found.`;
+  if (crdOfKind === undefined) return fact;
+  return `${fact} For kinds in TypeScript, pass the whole folder that slipway kinds schemas or slipway synth writes.`;
 }
 
 /** The texts in which {@link findDefinitions} would look for a program's definitions. None of them is parsed. */
@@ -89,18 +100,28 @@ function list(path: string): { readonly files: readonly string[]; readonly folde
 const neededFields: ReadonlyMap<string, string> = new Map([
   ["CustomResourceDefinition", "spec.group, spec.names.kind and spec.versions"],
   ["ApplicationDefinition", "spec.application.kind and spec.application.openAPISchema"],
+  ["KindDefinition", "spec.group, spec.version, spec.kind and spec.schema.spec"],
 ]);
 
-export function definitionsIn(text: string, file: string, { readManifests, warn }: Reader): JsonObject[] {
+export function definitionsIn(text: string, file: string, { readManifests, warn, crdOfKind }: Reader): JsonObject[] {
   // Most nearby files contain no definitions, and parsing them as YAML is slow.
-  if (!/\b(?:CustomResource|Application)Definition\b/.test(text)) return [];
-  if (isHelmTemplate(file, text)) return [];
+  const mayHaveKinds = crdOfKind !== undefined && /\bkind["']?\s*:\s*["']?KindDefinition\b/.test(text);
+  if (!mayHaveKinds && !/\b(?:CustomResource|Application)Definition\b/.test(text)) return [];
+  if (isHelmTemplate(file, text) || isJsonSchema(text)) return [];
   return readManifests(text, { source: file, skipEmpty: true }).flatMap(({ object, line }) => {
-    if (readKindDefinition(object) !== undefined) return [object];
+    const isKind = object.kind === "KindDefinition";
+    if (isKind && crdOfKind === undefined) return [];
+    const definition = isKind ? crdOfKind?.(object) : object;
+    if (definition !== undefined && readKindDefinition(definition) !== undefined) return [definition];
     const needed = neededFields.get(String(object.kind));
     if (needed !== undefined) warn(`${file}:${line}: skipped this ${object.kind}, because it needs ${needed}.`);
     return [];
   });
+}
+
+/** A JSON Schema is no manifest, although its descriptions may speak of definitions. */
+function isJsonSchema(text: string): boolean {
+  return /^\s*\{\s*"\$schema"\s*:\s*"https?:\/\/json-schema\.org\//.test(text);
 }
 
 /** A template with an action on a line of its own is no YAML, and each of its lines would be reported. */

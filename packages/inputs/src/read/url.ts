@@ -32,13 +32,14 @@ export async function readUrl(address: string, { env, interrupted: signal }: Inp
 }
 
 /** The definitions of custom kinds that are published at `addresses`. */
-export async function definitionsAtUrls(addresses: readonly string[], host: InputHost): Promise<JsonObject[]> {
+export async function definitionsAtUrls(addresses: readonly string[], host: InputHost, crdOfKind?: (definition: JsonObject) => JsonObject | undefined): Promise<JsonObject[]> {
+  const reader = { readManifests, warn: host.warn, crdOfKind };
   const found: JsonObject[][] = [];
   for (const address of addresses) {
-    const { definitionsIn } = await import("../program/find-definitions.ts"); // apply needs no validator
+    const { definitionsIn, describeNoDefinitions } = await import("../program/find-definitions.ts"); // apply needs no validator
     const source = describeUrl(address);
-    const definitions = definitionsIn(await readUrl(address, host), source, { readManifests, warn: host.warn });
-    if (definitions.length === 0) host.warn(`${source}: no CustomResourceDefinition or ApplicationDefinition found.`);
+    const definitions = definitionsIn(await readUrl(address, host), source, reader);
+    if (definitions.length === 0) host.warn(describeNoDefinitions(source, reader));
     found.push(definitions);
   }
   return found.flat();

@@ -13,6 +13,8 @@ export interface CheckerOptions {
   readonly isWanted?: (error: FieldError) => boolean;
   /** @default each is loaded when an object first needs it */
   readonly libraries?: Pick<typeof loadNow, "loadBuiltInValidation" | "loadValidation" | "loadYaml">;
+  /** Reads the KindDefinitions in `places`. @default its library is loaded when the first is found */
+  readonly crdOfKind?: ((definition: JsonObject) => JsonObject | undefined) | undefined;
 }
 
 /** A checker with the API server's own rules. It reads definitions only when an object needs them. */
@@ -22,6 +24,7 @@ export function createChecker({
   warn,
   isWanted = () => true,
   libraries = loadNow,
+  crdOfKind = (definition) => loadNow.loadKindDefinitions().crdOfKind(definition),
 }: CheckerOptions): ObjectChecker {
   const { loadBuiltInValidation, loadValidation, loadYaml } = libraries;
   let builtIn: ReturnType<typeof loadBuiltInValidation> | undefined;
@@ -34,10 +37,7 @@ export function createChecker({
         : builtIn.findBuiltInErrors;
       return find(object, kind).filter(isWanted);
     },
-    findDefinitions: () => [
-      ...definitions,
-      ...places.flatMap((each) => [...findDefinitions(each, { readManifests: loadYaml().readManifests, warn })]),
-    ],
+    findDefinitions: () => [...definitions, ...places.flatMap((each) => [...findDefinitions(each, { readManifests: loadYaml().readManifests, warn, crdOfKind })])],
   });
 }
 

@@ -36,6 +36,11 @@ export function loadOrder(): typeof import("@slipway/deploy/order") {
   return loadNow("@slipway/deploy/order") as typeof import("@slipway/deploy/order");
 }
 
+/** See {@link loadCore}. */
+export function loadKindDefinitions(): typeof import("@slipway/kinds/definitions") {
+  return loadNow("@slipway/kinds/definitions") as typeof import("@slipway/kinds/definitions");
+}
+
 /** Some Node versions warn that requiring an ES module is experimental. */
 function loadNow(name: string): unknown {
   return quietly(() => require(name));

@@ -140,9 +140,14 @@ export function instancesServedBy(crd: KubernetesObject): ServedInstances {
   };
 }
 
-function statusFieldsOf(crd: KubernetesObject): JsonObject {
+/** The schema of a whole instance, in the version that is stored. */
+export function rootSchemaOf(crd: KubernetesObject): JsonObject {
   const version = objectsAt(crd, "spec", "versions").find(({ storage }) => storage === true);
-  return objectAt(version, "schema", "openAPIV3Schema", "properties", "status", "properties");
+  return objectAt(version, "schema", "openAPIV3Schema");
+}
+
+function statusFieldsOf(crd: KubernetesObject): JsonObject {
+  return objectAt(rootSchemaOf(crd), "properties", "status", "properties");
 }
 
 /** Whether a kind's CRD has a place for findings. One from version 0.1 may not, and stays in use while its definition is refused. */

@@ -16,7 +16,7 @@ const maxDigests = 64;
 
 /** A digest of a bundle's text, whichever program has compressed it. A damaged bundle counts as it is. */
 export function digestOfCode(packed: string): string {
-  return digests.get(packed) ?? noteDigestOfCode(packed, bytesToHex(sha256(decompress(packed) ?? strToU8(packed))));
+  return digests.get(packed) ?? noteDigestOfCode(packed, bytesToHex(sha256(decompressCode(packed) ?? strToU8(packed))));
 }
 
 /** Remembers a bundle's digest, for a caller that has a faster way to the SHA-256 of its text. */
@@ -30,7 +30,8 @@ export function isSameCode(a: string, b: string): boolean {
   return a === b || (trailerOf(a) === trailerOf(b) && digestOfCode(a) === digestOfCode(b));
 }
 
-function decompress(packed: string): Uint8Array | undefined {
+/** Returns `undefined` for a bundle that is damaged or too large. */
+export function decompressCode(packed: string): Uint8Array | undefined {
   try {
     const size = new DataView(strToU8(trailerOf(packed), true).buffer).getUint32(4, true);
     return size > maxCodeBytes ? undefined : gunzipSync(strToU8(atob(packed), true));

@@ -1,4 +1,4 @@
-import type { JsonObject } from "@slipway/objects";
+import { type JsonObject, objectAt } from "@slipway/objects";
 
 const text = { type: "string" } as const;
 const open = { type: "object", "x-kubernetes-preserve-unknown-fields": true } as const;
@@ -64,4 +64,10 @@ export function readyColumns(own: readonly JsonObject[]): readonly JsonObject[] 
     { name: "Reason", type: "string", jsonPath: `${ready}.reason`, priority: 1 },
     { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp" },
   ];
+}
+
+/** Whether the schema of an object is that of a kind written in TypeScript, which shows in the controller's status fields. */
+export function isInstanceSchema(schema: JsonObject): boolean {
+  const status = objectAt(schema, "properties", "status", "properties");
+  return ["children", "reconciled", "revision"].every((name) => name in status);
 }

@@ -83,3 +83,4 @@ export {
   podTemplatePath,
   rollsOut,
 } from "./workloads.ts";
+export { describeRange, type RangeKeywords, type RangeNote } from "../schema/describe-range.ts";

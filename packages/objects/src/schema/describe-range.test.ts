@@ -1,13 +1,12 @@
-import type { JsonValue } from "@slipway/objects";
+import type { JsonValue } from "../json/json.ts";
 import { expect, test } from "vitest";
-import { describeRange } from "./range.ts";
-import type { Schema } from "./schema.ts";
+import { describeRange, type RangeKeywords } from "./describe-range.ts";
 
 const replicas = { type: "integer", minimum: 1, maximum: 20 };
 const share = { type: "number", minimum: 0, exclusiveMinimum: true, maximum: 1, exclusiveMaximum: true };
 const int32 = { type: "integer", minimum: -(2 ** 31), maximum: 2 ** 31 - 1 };
 
-test.for<[string | undefined, JsonValue | undefined, Schema]>([
+test.for<[string | undefined, JsonValue | undefined, RangeKeywords]>([
   ["From 1 to 20.", undefined, replicas],
   ["From 1 to 20.", 1, replicas],
   ["From 1 to 20.", 20, replicas],

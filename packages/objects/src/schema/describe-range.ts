@@ -1,6 +1,20 @@
-/** The limits of a field in words. They only guide the user, and the server's dry run decides. */
-import { isJsonArray, isJsonObject, type JsonValue } from "@slipway/objects";
-import type { Schema } from "./schema.ts";
+/** The limits of a field in words. They only guide the user, and the server decides. */
+import { isJsonArray, isJsonObject, type JsonValue } from "../json/json.ts";
+
+/** The keywords of an OpenAPI schema that limit a number, a length or a count. */
+export interface RangeKeywords {
+  readonly type?: string;
+  readonly minimum?: number | bigint;
+  readonly maximum?: number | bigint;
+  readonly exclusiveMinimum?: boolean;
+  readonly exclusiveMaximum?: boolean;
+  readonly minLength?: number;
+  readonly maxLength?: number;
+  readonly minItems?: number;
+  readonly maxItems?: number;
+  readonly minProperties?: number;
+  readonly maxProperties?: number;
+}
 
 interface Limit {
   readonly is: "at least" | "more than" | "at most" | "less than";
@@ -24,7 +38,7 @@ export interface RangeNote {
 /** Schemas give integers the limits of their type, from int32 upwards, which would only distract in a hint. */
 const typeLimits = [31, 32, 53, 63, 64].flatMap((bits) => [2 ** bits, 2 ** bits - 1]);
 
-export function describeRange(schema: Schema, value: JsonValue | undefined): RangeNote | undefined {
+export function describeRange(schema: RangeKeywords, value: JsonValue | undefined): RangeNote | undefined {
   const { limits, unit, size } = rangeOf(schema, value);
   const broken = limits.filter((limit) => size !== undefined && !allows(limit, size));
   const [first, second] = limits.filter(
@@ -52,7 +66,7 @@ function allows({ is, amount }: Limit, size: number): boolean {
   }[is];
 }
 
-function rangeOf(schema: Schema, value: JsonValue | undefined): Range {
+function rangeOf(schema: RangeKeywords, value: JsonValue | undefined): Range {
   switch (schema.type) {
     case "string":
       return {
