@@ -11,7 +11,10 @@ import { kindFolder } from "../support/kind-folder.ts";
 const folder = kindFolder();
 const shop = join(import.meta.dirname, "../tenants/shop.ts");
 const page = "acme.example/shop.md";
-folder.write("typo.yaml", "{ apiVersion: acme.example/v1, kind: Shop, metadata: { name: a }, spec: { host: a.apps.example, teir: paid } }");
+folder.write(
+  "typo.yaml",
+  "{ apiVersion: acme.example/v1, kind: Shop, metadata: { name: a }, spec: { host: a.apps.example, teir: paid } }",
+);
 folder.kind("kinds/thing.ts", "");
 
 /** Resolves to the exit code and all that the command has printed. */
@@ -21,7 +24,9 @@ async function run(line: string, ...paths: string[]): Promise<string> {
 }
 
 function filesIn(name: string): Record<string, string> {
-  const paths = readdirSync(join(folder.path, name), { recursive: true, encoding: "utf8" }).filter((path) => /\.(?:md|json|yaml)$/.test(path));
+  const paths = readdirSync(join(folder.path, name), { recursive: true, encoding: "utf8" }).filter((path) =>
+    /\.(?:md|json|yaml)$/.test(path),
+  );
   return Object.fromEntries(paths.sort().map((path) => [path, readFileSync(join(folder.path, name, path), "utf8")]));
 }
 
@@ -32,7 +37,12 @@ beforeAll(async () => {
 
 test("a kind gets a CRD, a schema for each version and a page with a valid example, without its code or config", async () => {
   const files = filesIn("schemas");
-  expect(Object.keys(files)).toEqual([page, "acme.example/shop_v1.json", "acme.example/shop_v1alpha1.json", "crds/shops.acme.example.yaml"]);
+  expect(Object.keys(files)).toEqual([
+    page,
+    "acme.example/shop_v1.json",
+    "acme.example/shop_v1alpha1.json",
+    "crds/shops.acme.example.yaml",
+  ]);
   expect(Object.values(files).join()).not.toMatch(/platform-only|code-only|bundle/);
   const withoutKubernetesTexts = files[page]?.replaceAll(/^\| `spec\.sidecar\..*\n/gm, "");
   await expect(withoutKubernetesTexts).toMatchFileSnapshot("golden/shop.md");
@@ -51,7 +61,10 @@ test("check takes the folder, and the output of synth as a folder or a file", as
 
 test("check says why a JSON Schema or a malformed KindDefinition defines nothing", async () => {
   expect(await run("check typo.yaml --schemas schemas/acme.example")).toContain("pass the whole folder");
-  folder.write("half.yaml", "{ apiVersion: kinds.slipway/v1alpha1, kind: KindDefinition, metadata: { name: a }, spec: { kind: Shop } }");
+  folder.write(
+    "half.yaml",
+    "{ apiVersion: kinds.slipway/v1alpha1, kind: KindDefinition, metadata: { name: a }, spec: { kind: Shop } }",
+  );
   expect(await run("check typo.yaml --schemas half.yaml")).toContain("skipped this KindDefinition, because it needs");
 });
 
@@ -60,7 +73,9 @@ test("--check shows what a run would change, and a run removes only its own file
   await run("kinds schemas -o out kinds", shop);
   const before = filesIn("out");
   expect(await run("kinds schemas -o out --check", shop, "kinds")).toBe("0 out: up to date, 7 files\n");
-  expect(await run("kinds schemas -o out --check")).toMatch(/^1 .*\n-# Shop\n.*4 obsolete files to remove\. Run slipway kinds schemas without --check/s);
+  expect(await run("kinds schemas -o out --check")).toMatch(
+    /^1 .*\n-# Shop\n.*4 obsolete files to remove\. Run slipway kinds schemas without --check/s,
+  );
   expect(filesIn("out")).toEqual(before);
   expect(await run("kinds schemas -o out")).toContain("4 obsolete files removed");
   expect(Object.keys(filesIn("out"))).toEqual(Object.keys(before).filter((name) => !name.includes("shop")));
@@ -72,7 +87,9 @@ test("it refuses somebody else's file, the folder of synth, two sources, and two
   expect(filesIn("taken")).toEqual({ [page]: "mine" });
   expect(await run("kinds schemas -o published")).toMatch(/^1 .*holds the output of slipway synth/);
   expect(await run("kinds schemas kinds --cluster")).toMatch(/^2 .*either from modules or from a cluster/);
-  expect(await run("kinds schemas kinds", folder.kind("more/twin/thing.ts", ""))).toMatch(/^2 .*defines things\.acme\.example too/);
+  expect(await run("kinds schemas kinds", folder.kind("more/twin/thing.ts", ""))).toMatch(
+    /^2 .*defines things\.acme\.example too/,
+  );
 });
 
 test("a page has the actions whose names are computed, and none from unused code or another function called action", async () => {
@@ -92,13 +109,23 @@ test("a cluster gives its administrator the project's files, and a user without 
   await using cluster = await startTestCluster({ definitions: [shop], roles: true });
   let isDown = false;
   await using server = await serve((request) =>
-    cluster.server.handle(isDown ? { ...request, url: request.url.replace("/openapi/v3/apis/acme", "/openapi/v3/apis/gone") } : request),
+    cluster.server.handle(
+      isDown ? { ...request, url: request.url.replace("/openapi/v3/apis/acme", "/openapi/v3/apis/gone") } : request,
+    ),
   );
   expect(await run("kinds schemas --check --kubeconfig", server.kubeconfig)).toBe("0 schemas: up to date, 4 files\n");
 
-  const { certificate, key } = await server.certificates.issueClientCertificate({ commonName: "ann", organizations: [] });
+  const { certificate, key } = await server.certificates.issueClientCertificate({
+    commonName: "ann",
+    organizations: [],
+  });
   const ann = join(server.folder, "ann");
-  await writeKubeconfig(ann, { server: server.url, ca: server.certificates.ca, clientCertificate: certificate, clientKey: key });
+  await writeKubeconfig(ann, {
+    server: server.url,
+    ca: server.certificates.ca,
+    clientCertificate: certificate,
+    clientKey: key,
+  });
   expect(await run("kinds schemas -o ann --kubeconfig", ann)).toMatch(/^0 .*leave out the actions/s);
   const files = filesIn("ann");
   const specIn = (some: typeof files): unknown => JSON.parse(some["acme.example/shop_v1.json"] ?? "").properties.spec;

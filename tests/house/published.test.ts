@@ -149,9 +149,11 @@ describe.for(published)("the package %s", (name) => {
   });
 });
 
-test.for(["package-lock.json", "tools/package-lock.json", "tests/drop-in/peers/package-lock.json", "tests/tenants/peers/package-lock.json"])(
-  "%s names no host that packages come from",
-  (lock) => {
-    expect(read(lock)).not.toMatch(/"resolved": "https?:/);
-  },
-);
+test.for([
+  "package-lock.json",
+  "tools/package-lock.json",
+  "tests/drop-in/peers/package-lock.json",
+  "tests/tenants/peers/package-lock.json",
+])("%s names no host that packages come from", (lock) => {
+  expect(read(lock)).not.toMatch(/"resolved": "https?:/);
+});

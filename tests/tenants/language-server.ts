@@ -23,12 +23,18 @@ export async function openEditor(folder: string, schemas: JsonObject): Promise<E
   const answers = new EventEmitter();
   const send = (message: JsonObject): boolean => server.send({ jsonrpc: "2.0", ...message });
   const uriOf = (name: string): string => pathToFileURL(join(folder, name)).href;
-  server.on("exit", (code) => server.killed || answers.emit("error", new Error(`the language server exited with ${code}`)));
+  server.on(
+    "exit",
+    (code) => server.killed || answers.emit("error", new Error(`the language server exited with ${code}`)),
+  );
   server.on("message", ({ id, method, params, result }: JsonObject) => {
     if (method === undefined) answers.emit(String(id), result);
     else if (method === "textDocument/publishDiagnostics") answers.emit(textAt(params, "uri"), params);
     else if (method === "workspace/configuration")
-      send({ id, result: objectsAt(params, "items").map(({ section }) => (section === "yaml" ? { ...offline, schemas } : {})) });
+      send({
+        id,
+        result: objectsAt(params, "items").map(({ section }) => (section === "yaml" ? { ...offline, schemas } : {})),
+      });
     else if (id !== undefined) send({ id, result: null });
   });
   let requests = 0;
@@ -36,14 +42,20 @@ export async function openEditor(folder: string, schemas: JsonObject): Promise<E
     send({ id: ++requests, method, params });
     return (await once(answers, String(requests)))[0];
   }
-  await request("initialize", { processId: process.pid, rootUri: uriOf(""), capabilities: { workspace: { configuration: true } } });
+  await request("initialize", {
+    processId: process.pid,
+    rootUri: uriOf(""),
+    capabilities: { workspace: { configuration: true } },
+  });
   send({ method: "initialized", params: {} });
   return {
     async open(name, text) {
       const textDocument = { uri: uriOf(name), languageId: "yaml", version: 1, text };
       send({ method: "textDocument/didOpen", params: { textDocument } });
       const [published] = await once(answers, textDocument.uri);
-      return objectsAt(published, "diagnostics").map((mark) => `${(numberAt(mark, "range", "start", "line") ?? 0) + 1}: ${mark.message}`);
+      return objectsAt(published, "diagnostics").map(
+        (mark) => `${(numberAt(mark, "range", "start", "line") ?? 0) + 1}: ${mark.message}`,
+      );
     },
     async complete(name, line, column) {
       const place = { textDocument: { uri: uriOf(name) }, position: { line: line - 1, character: column - 1 } };

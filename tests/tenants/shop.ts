@@ -18,7 +18,10 @@ export default defineKind({
     port: z.union([z.int(), z.string()]).optional(),
     tier: z.enum(["free", "paid"]).default("free"),
     notes: z.array(z.string().nullable()).optional(),
-    greeting: z.string().regex(/^[\u0400-\u04ff]+$/).optional(),
+    greeting: z
+      .string()
+      .regex(/^[\u0400-\u04ff]+$/)
+      .optional(),
     values: z.looseObject({ debug: z.boolean().optional() }).optional(),
     limits: z.record(z.string(), z.object({ cpu: z.int() })).optional(),
     sidecar: kubernetesType("core.v1.Container").optional(),

@@ -10,7 +10,8 @@ import { type Editor, openEditor } from "./language-server.ts";
 
 const folder = kindFolder();
 const slipway = (...args: string[]): Promise<number> => main(args, streams(folder.path).host);
-const modeline = (version: string): string => `# yaml-language-server: $schema=schemas/acme.example/shop_${version}.json\n`;
+const modeline = (version: string): string =>
+  `# yaml-language-server: $schema=schemas/acme.example/shop_${version}.json\n`;
 const head = "apiVersion: acme.example/v1\nkind: Shop\nmetadata: { name: one }\nspec:\n  host: a.apps.example\n";
 
 let editor: Editor;
@@ -23,7 +24,11 @@ afterAll(() => editor[Symbol.dispose]());
 /** A location of our own replaces kubeconform's default, which is on the internet. */
 function kubeconform(input: string): string {
   const location = "schemas/{{.Group}}/{{.ResourceKind}}_{{.ResourceAPIVersion}}.json";
-  const { status, stdout, error } = spawnSync("kubeconform", ["-summary", "-schema-location", location], { cwd: folder.path, input, encoding: "utf8" });
+  const { status, stdout, error } = spawnSync("kubeconform", ["-summary", "-schema-location", location], {
+    cwd: folder.path,
+    input,
+    encoding: "utf8",
+  });
   if (error !== undefined) throw error;
   return `${status} ${stdout}`;
 }
@@ -46,7 +51,10 @@ test("the editor marks a typo at its line, and kubeconform refuses it", async ()
 test("a former version and a former name are valid, and the editor names their successors", async () => {
   const text = modeline("v1alpha1") + head.replace("/v1", "/v1alpha1").replace("host", "hostname");
   expect(kubeconform(text)).toMatch(/^0 .* Valid: 1,/);
-  expect(await editor.open("former.yaml", text)).toEqual([expect.stringMatching(/^2: .*use acme.example\/v1 Shop/), "6: Use spec.host."]);
+  expect(await editor.open("former.yaml", text)).toEqual([
+    expect.stringMatching(/^2: .*use acme.example\/v1 Shop/),
+    "6: Use spec.host.",
+  ]);
 });
 
 const shop = { apiVersion: "acme.example/v1", kind: "Shop", metadata: { name: "one" } };
@@ -75,7 +83,8 @@ test.for<[string, boolean, JsonObject, JsonObject?]>([
   ["a field beside the spec", false, {}, { replicas: 1 }],
 ])("both tools agree with slipway check on %s", async ([title, isValid, spec, patch = {}]) => {
   const name = `${title.replaceAll(/\W/g, "-")}.yaml`;
-  const text = modeline("v1") + formatYamlDocument(mergePatch({ ...shop, spec: { host: "a.apps.example", ...spec } }, patch));
+  const text =
+    modeline("v1") + formatYamlDocument(mergePatch({ ...shop, spec: { host: "a.apps.example", ...spec } }, patch));
   expect(await slipway("check", folder.write(name, text), "--schemas", "schemas")).toBe(isValid ? 0 : 1);
   expect(kubeconform(text)).toMatch(isValid ? /^0 .* Valid: 1,/ : /^1 .* Invalid: 1,/s);
   const marks = await editor.open(name, text);

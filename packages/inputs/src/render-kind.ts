@@ -3,7 +3,14 @@ import { statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { LiveObject } from "@slipway/kinds";
-import { type BuiltKind, buildKind, describeChild, remedyForStop, renderOffline, renderWithStandIns } from "@slipway/kinds/build";
+import {
+  type BuiltKind,
+  buildKind,
+  describeChild,
+  remedyForStop,
+  renderOffline,
+  renderWithStandIns,
+} from "@slipway/kinds/build";
 import { createRenderer, type Renderer } from "@slipway/kinds/sandbox";
 import { type Compiled, type JsonObject, SlipwayError } from "@slipway/objects";
 import { escapeControls } from "@slipway/objects/compose";

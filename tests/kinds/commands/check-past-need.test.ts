@@ -54,9 +54,9 @@ const clean = /^0 \d+ objects .*0 warnings\n$/;
 
 test("each stand-in leads check one need further, up to the mistake", async () => {
   const { check, run, standIns } = project(`${twoNeeds} pod({ envFrm: [] });`);
-  expect(await check()).toMatch(/^0 thing\.ts:\d+:\d+: note: .*a network.*one for Vpc\.\n.*some code was not checked/);
+  expect(await check()).toMatch(/^0 thing\.ts:10:\d+: note: .*a network.*one for Vpc\.\n.*some code was not checked/);
   standIns(vpc);
-  expect(await check()).toMatch(/^0 thing\.ts:\d+:\d+: note: .*a subnet.*one for Subnet, .*lookup\("secrets", "net"\)/);
+  expect(await check()).toMatch(/^0 thing\.ts:12:\d+: note: .*a subnet.*one for Subnet, .*lookup\("secrets", "net"\)/);
   standIns(vpc, subnet);
   expect(await check()).toMatch(/^1 warning: .*envFrm.*\n.*1 warning\n$/);
   expect(await run("check")).toMatch(/^0 warning/);
@@ -65,7 +65,7 @@ test("each stand-in leads check one need further, up to the mistake", async () =
 test("kinds render goes on with stand-ins, and prefers the objects of --observed", async () => {
   const { run, standIns, write } = project(`${twoNeeds} pod(); return { id };`);
   const render = (...flags: string[]) => run("kinds", "render", "order.yaml", ...flags);
-  expect(await render()).toMatch(/^0 note: thing\.ts.*stopped .*a network.*one for Vpc.*--observed/);
+  expect(await render()).toMatch(/^0 note: thing\.ts:10:.*stopped .*a network.*one for Vpc.*--observed/);
   standIns(vpc, subnet);
   expect(await render()).toMatch(/^0 note: stand-ins play.*id: vpc-1-a.*kind: Pod/s);
   write("live.yaml", "apiVersion: cloud.example/v1\nkind: Vpc\nmetadata: { name: shop }\nstatus: { id: mine }");

@@ -81,12 +81,18 @@ export const returningCases: readonly [string, History][] = [
   ],
   [
     "a release waits for the only tree of a kind, which stable code has damaged, until that is repaired",
-    shops([{ do: "trouble", tree: "free/b", job: "has no result" }, store({ version: 1, verifier: 0, defect: "leaks" })], {
-      kinds: ["Store", "Blog"],
-      trees: [{ tree: "lab/a", kind: "Blog" }, { tree: "free/b", kind: "Store" }],
-      verified: ["Store"],
-      returns: "in vain",
-    }),
+    shops(
+      [{ do: "trouble", tree: "free/b", job: "has no result" }, store({ version: 1, verifier: 0, defect: "leaks" })],
+      {
+        kinds: ["Store", "Blog"],
+        trees: [
+          { tree: "lab/a", kind: "Blog" },
+          { tree: "free/b", kind: "Store" },
+        ],
+        verified: ["Store"],
+        returns: "in vain",
+      },
+    ),
   ],
   [
     "a resume during the return waits for its end",

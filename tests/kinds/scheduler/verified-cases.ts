@@ -204,7 +204,11 @@ export const knownReleaseFaults: Record<string, { breaks: Rule; history: History
         { tree: "free/b", kind: "Shop" },
       ],
       staged: ["Store"],
-      steps: [commit({ Front: { version: 1 }, Shop: { version: 1, protocol: 51 } }), wait(1), commit({ Store: { version: 2, protocol: 51 } })],
+      steps: [
+        commit({ Front: { version: 1 }, Shop: { version: 1, protocol: 51 } }),
+        wait(1),
+        commit({ Store: { version: 2, protocol: 51 } }),
+      ],
     },
   },
 };

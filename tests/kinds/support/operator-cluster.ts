@@ -37,7 +37,6 @@ export const storeCrd = {
   },
 };
 
-
 /** A module whose `render` has `body`, in which `store(name)`, `settings(name)` and `inner(name, spec)` add children. */
 export function moduleOf(body: string, members = ""): string {
   return folder.numberedKind(

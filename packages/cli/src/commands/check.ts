@@ -55,7 +55,9 @@ async function check(input: readonly string[], flags: CheckFlags, host: CliHost)
   });
   const { objects, diagnostics, unchecked } = report;
   const checked = `${counted(objects, "object")} checked against ${kubernetesRelease} with the additions of ${nextKubernetesVersion}`;
-  host.stdout.write(output === "text" ? formatDiagnostics(diagnostics, checked, unchecked) : formatData(report, output));
+  host.stdout.write(
+    output === "text" ? formatDiagnostics(diagnostics, checked, unchecked) : formatData(report, output),
+  );
   const failures = diagnostics.filter(
     ({ severity, code }) => severity === "error" || (strict === true && !allow.includes(code)),
   );

@@ -36,7 +36,11 @@ export const templates: Readonly<Record<"program" | "kind" | "platform", Templat
     files: (core, command) => [...kindFiles(core, command), ["README.md", kindReadme]],
     sources: ".",
     hasKinds: true,
-    scripts: { synth: "slipway synth web-app.ts", ...checkScripts("--all-kinds"), render: "slipway kinds render web-app.ts shop.yaml" },
+    scripts: {
+      synth: "slipway synth web-app.ts",
+      ...checkScripts("--all-kinds"),
+      render: "slipway kinds render web-app.ts shop.yaml",
+    },
     firstScript: "render",
     hint: "To run the kind without a cluster: node_modules/.bin/slipway dev",
   },

@@ -13,4 +13,3 @@ export async function printHealthChecks(paths: readonly string[], host: CliHost)
   host.stdout.write(formatYamlStream([{ data: argoHealthChecksFor(kinds) }]));
   return exitCodes.success;
 }
-

@@ -14,7 +14,9 @@ import { usage } from "../usage.ts";
 export async function kindsOfProject(given: readonly string[], host: CliHost): Promise<readonly OfferedKind[]> {
   const paths = given.length > 0 ? given : findKindFolders(host.cwd);
   if (paths.length === 0)
-    throw usage("this folder has no kind modules. Pass their folder, or --cluster for the kinds that your cluster serves.");
+    throw usage(
+      "this folder has no kind modules. Pass their folder, or --cluster for the kinds that your cluster serves.",
+    );
   const kinds: OfferedKind[] = [];
   const modulesByName = new Map<string, string>();
   for (const path of new Set(paths.flatMap((each) => modulesAt(each, host.cwd)))) {
@@ -32,7 +34,11 @@ export async function kindsOfProject(given: readonly string[], host: CliHost): P
 }
 
 /** @param knownGroups the groups that have had kinds, whose files must not go merely because the cluster does not answer */
-export async function kindsOfCluster(flags: ConnectionFlags, knownGroups: ReadonlySet<string>, host: CliHost): Promise<readonly OfferedKind[]> {
+export async function kindsOfCluster(
+  flags: ConnectionFlags,
+  knownGroups: ReadonlySet<string>,
+  host: CliHost,
+): Promise<readonly OfferedKind[]> {
   const options = connectOptions(flags, host);
   const settings = await readContext(options);
   await using transport = createTransport(settings, options);
@@ -40,7 +46,8 @@ export async function kindsOfCluster(flags: ConnectionFlags, knownGroups: Readon
   const kinds = await readOfferedKinds({
     transport: settings.actAs === undefined ? transport : actingAs(transport, settings.actAs),
     signal: host.interrupted,
-    onForbidden: (resource, missing) => host.stderr.write(`note: the files leave out ${missing}, because you may not list ${resource}.\n`),
+    onForbidden: (resource, missing) =>
+      host.stderr.write(`note: the files leave out ${missing}, because you may not list ${resource}.\n`),
     onUnavailable: (group) => unavailable.add(group),
   });
   for (const group of unavailable) {
@@ -49,5 +56,7 @@ export async function kindsOfCluster(flags: ConnectionFlags, knownGroups: Readon
     warnOn(host)(`${fact}, so any kinds in it are left out.`);
   }
   if (kinds.length > 0) return kinds;
-  throw usage(`no kind written in TypeScript was found in the context ${settings.context}. Choose another with --context.`);
+  throw usage(
+    `no kind written in TypeScript was found in the context ${settings.context}. Choose another with --context.`,
+  );
 }

@@ -36,7 +36,9 @@ export async function writeSchemas(paths: readonly string[], flags: SchemasFlags
     return checkFolders([planned], { command: "slipway kinds schemas", formatDiff: formatTextDiff }, host);
   const foreign = plan.changes.find(({ action, name }) => action === "update" && !written.has(name));
   if (foreign !== undefined)
-    throw collision(`${shortPath(join(folder, foreign.name), host.cwd)} is in the way, and is not on this folder's list of generated files.`);
+    throw collision(
+      `${shortPath(join(folder, foreign.name), host.cwd)} is in the way, and is not on this folder's list of generated files.`,
+    );
   updateFolder(planned, host);
   return exitCodes.success;
 }

@@ -26,7 +26,11 @@ interface CheckOptions {
   readonly formatDiff: (change: FolderChange, path: string) => string;
 }
 
-export function checkFolders(planned: readonly PlannedFolder[], { command, formatDiff }: CheckOptions, host: SynthHost): ExitCode {
+export function checkFolders(
+  planned: readonly PlannedFolder[],
+  { command, formatDiff }: CheckOptions,
+  host: SynthHost,
+): ExitCode {
   let isCurrent = true;
   for (const { folder, files, plan } of planned) {
     const short = shortPath(folder, host.cwd);

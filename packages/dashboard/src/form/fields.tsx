@@ -1,4 +1,5 @@
 import { getMember, isJsonArray, isJsonObject, type JsonObject, type JsonValue, jsonEquals } from "@slipway/objects";
+import { describeRange } from "@slipway/objects/facts";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { withMember } from "./changes.ts";
@@ -15,7 +16,6 @@ import {
   YamlField,
 } from "./inputs.tsx";
 import { idOf } from "./problems.ts";
-import { describeRange } from "@slipway/objects/facts";
 import { blankValue, controlFor, isImmutable, memberSchema, orderedMembers, withDefaults } from "./schema.ts";
 import { labelOf } from "./wording.ts";
 

@@ -1,10 +1,10 @@
 import { type JsonValue, jsonEquals, parseJson } from "@slipway/objects";
+import { describeRange, type RangeNote } from "@slipway/objects/facts";
 import { isCredentialName } from "@slipway/objects/secrets";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { FieldProps } from "./field.ts";
 import { idOf, type Problem } from "./problems.ts";
-import { describeRange, type RangeNote } from "@slipway/objects/facts";
 import { type Choice, readOption } from "./requests.ts";
 import { useText } from "./use-text.ts";
 import { fromYaml, toYaml } from "./yaml-text.ts";

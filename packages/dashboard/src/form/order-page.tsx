@@ -169,7 +169,9 @@ function OrderForm({
           <span class="field-hint">{countOf(order)}</span>
         </div>
       </form>
-      {showsManifest && <ManifestDialog manifest={manifestOf(kind, namespace, draft)} onClose={() => setShowsManifest(false)} />}
+      {showsManifest && (
+        <ManifestDialog manifest={manifestOf(kind, namespace, draft)} onClose={() => setShowsManifest(false)} />
+      )}
     </div>
   );
 }

@@ -123,7 +123,10 @@ async function check(
   const checking: CheckerOptions = {
     crdOfKind,
     places: definitions,
-    definitions: [...(await crdsOfKinds(objects)), ...(await definitionsAtUrls(sources.filter(isUrl), host, crdOfKind))],
+    definitions: [
+      ...(await crdsOfKinds(objects)),
+      ...(await definitionsAtUrls(sources.filter(isUrl), host, crdOfKind)),
+    ],
     warn,
     libraries: await librariesFor(objects),
   };
@@ -161,7 +164,12 @@ async function check(
     ...located.map(({ finding }) => finding),
   ];
   await stopIfInterrupted(host.interrupted);
-  return { kubernetes: kubernetesRelease.replace(/^\D+/, ""), objects: objects.length, diagnostics, ...(unchecked.length > 0 && { unchecked }) };
+  return {
+    kubernetes: kubernetesRelease.replace(/^\D+/, ""),
+    objects: objects.length,
+    diagnostics,
+    ...(unchecked.length > 0 && { unchecked }),
+  };
 }
 
 /** A warning that does not begin with its place has no file, and the line 0. */

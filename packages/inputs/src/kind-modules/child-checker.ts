@@ -42,7 +42,11 @@ export function createChildChecker(
       const cutOff = findNearMisses(children).flatMap((miss) => {
         const isOfService = children[miss.index]?.kind === "Service";
         if (!isOfService && !/\.(?:key|port|port\.name|port\.number)$/.test(miss.field)) return [];
-        return { ...miss, code: isOfService ? "UNMATCHED_SELECTOR" : "UNMATCHED_REFERENCE", severity: "warning" } as const;
+        return {
+          ...miss,
+          code: isOfService ? "UNMATCHED_SELECTOR" : "UNMATCHED_REFERENCE",
+          severity: "warning",
+        } as const;
       });
       // The chart of a namespaced kind puts its namespace on every child.
       return [...found.filter(({ code }) => code !== "UNUSED_NAMESPACE" || scope !== "Namespaced"), ...cutOff];

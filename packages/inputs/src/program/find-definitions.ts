@@ -42,8 +42,7 @@ export function* findDefinitions({ named, programFolder }: DefinitionPlaces, rea
   for (const path of named) {
     const { files, folders } = list(path);
     const found = [...files.flatMap(read), ...folders.flatMap((folder) => search(folder))];
-    if (found.length === 0 && reader.mayBeEmpty?.(path) !== true)
-      reader.warn(describeNoDefinitions(path, reader));
+    if (found.length === 0 && reader.mayBeEmpty?.(path) !== true) reader.warn(describeNoDefinitions(path, reader));
     yield* found;
   }
   if (programFolder === undefined) return;

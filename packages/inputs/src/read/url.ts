@@ -32,7 +32,11 @@ export async function readUrl(address: string, { env, interrupted: signal }: Inp
 }
 
 /** The definitions of custom kinds that are published at `addresses`. */
-export async function definitionsAtUrls(addresses: readonly string[], host: InputHost, crdOfKind?: (definition: JsonObject) => JsonObject | undefined): Promise<JsonObject[]> {
+export async function definitionsAtUrls(
+  addresses: readonly string[],
+  host: InputHost,
+  crdOfKind?: (definition: JsonObject) => JsonObject | undefined,
+): Promise<JsonObject[]> {
   const reader = { readManifests, warn: host.warn, crdOfKind };
   const found: JsonObject[][] = [];
   for (const address of addresses) {

@@ -37,7 +37,12 @@ export function createChecker({
         : builtIn.findBuiltInErrors;
       return find(object, kind).filter(isWanted);
     },
-    findDefinitions: () => [...definitions, ...places.flatMap((each) => [...findDefinitions(each, { readManifests: loadYaml().readManifests, warn, crdOfKind })])],
+    findDefinitions: () => [
+      ...definitions,
+      ...places.flatMap((each) => [
+        ...findDefinitions(each, { readManifests: loadYaml().readManifests, warn, crdOfKind }),
+      ]),
+    ],
   });
 }
 

@@ -1,7 +1,9 @@
 import type { Problem, Synthesis } from "./synthesis.ts";
 
 /** The problem codes that `--allow` accepts, with descriptions. */
-export const allowable: Readonly<Partial<Record<Problem["code"] | "INPUT_WARNING" | "UNCHECKED_CODE" | "UNMATCHED_REFERENCE", string>>> = {
+export const allowable: Readonly<
+  Partial<Record<Problem["code"] | "INPUT_WARNING" | "UNCHECKED_CODE" | "UNMATCHED_REFERENCE", string>>
+> = {
   CHART_HOOK: "a Helm hook or test that is written like any other object",
   DROPPED_NULL: "a null that would mean something to a cluster but is left out",
   DUPLICATE_OBJECT: "several constructs that produce the same object",

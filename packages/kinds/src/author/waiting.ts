@@ -20,7 +20,9 @@ export function need<Value>(value: Value, what: string): NonNullable<Value> {
   }
   if (value !== undefined && value !== null) return value;
   state.needs ??= what;
-  throw new Error(`waiting for ${what}`);
+  const error = new Error(`waiting for ${what}`);
+  state.needsStack ??= error.stack ?? "";
+  throw error;
 }
 
 /**

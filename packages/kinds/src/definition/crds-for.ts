@@ -1,4 +1,12 @@
-import { isJsonObject, type JsonObject, type KubernetesObject, memberAt, objectsAt, textAt, textsAt } from "@slipway/objects";
+import {
+  isJsonObject,
+  type JsonObject,
+  type KubernetesObject,
+  memberAt,
+  objectsAt,
+  textAt,
+  textsAt,
+} from "@slipway/objects";
 import { instanceCrd } from "./instance-crd.ts";
 import type { KindSpec } from "./kind-definition.ts";
 import { kindDefinitionCrd } from "./kind-definition-crd.ts";

@@ -127,6 +127,8 @@ export interface Rendering {
   readonly status: JsonObject;
   /** What `need` lacks. `children` is then incomplete, and `status` empty. */
   readonly needs?: string | undefined;
+  /** Where that `need` is, as `file:line:column`. */
+  readonly needsAt?: string | undefined;
   readonly verdicts?: readonly Verdict[] | undefined;
   readonly selections?: readonly Selection[] | undefined;
   /** The fields of the context that the render has used. Earlier bundles cannot say, and are taken to have used all. */

@@ -11,6 +11,8 @@ export interface RenderState extends Amendments {
   readonly charts: Map<string, () => { releaseName: string; namespace: string; objects: readonly JsonObject[] }>;
   /** Names the first value that was lacking. */
   needs?: string;
+  /** The stack trace of that call of `need`. */
+  needsStack?: string;
   readonly unique: { readonly child: ApiObject; readonly value: string }[];
   readonly rules: { readonly child: AnyConstruct; readonly rule: (live: never) => unknown }[];
 }

@@ -64,7 +64,8 @@ export function render(kind: Kind, request: GuestRequest & { readonly call: "ren
       : undefined;
   if (whole !== undefined && state.needs === undefined) return whole;
   keepOnly(app, observed);
-  return serialize(app, nulls, request, { status: {}, verdicts, used, needs: state.needs });
+  const needsAt = /\((.*)\)/.exec(callHost("stack", state.needsStack ?? ""))?.[1];
+  return serialize(app, nulls, request, { status: {}, verdicts, used, needs: state.needs, needsAt });
 }
 
 function observe(object: ApiObject, namespace: string): KubernetesObject | undefined {

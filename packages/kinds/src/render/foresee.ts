@@ -1,13 +1,6 @@
 /** Orders a kind with made-up specs and edits them, so that its author hears of a stall before any tenant does. */
 import { REPLACE_ON_CHANGE } from "@slipway/deploy/engine";
-import {
-  formatJson,
-  groupOf,
-  type JsonObject,
-  jsonEquals,
-  type KubernetesObject,
-  objectAt,
-} from "@slipway/objects";
+import { formatJson, groupOf, type JsonObject, jsonEquals, type KubernetesObject, objectAt } from "@slipway/objects";
 import { groupBy } from "@slipway/objects/facts";
 import type { KindSpec } from "../definition/kind-definition.ts";
 import { listSome } from "../definition/names.ts";
@@ -85,8 +78,7 @@ export async function foreseeRenderProblems(
   const [first] = orders;
   if (first !== undefined && rendered.length === 0) {
     const failsAlike = ({ spec, failure }: TrialResult): boolean =>
-      failure !== undefined &&
-      (failure === first.failure || !specValuesIn(kind.schema.spec, spec).some(isMadeUpValue));
+      failure !== undefined && (failure === first.failure || !specValuesIn(kind.schema.spec, spec).some(isMadeUpValue));
     // The code may only refuse the form of a made-up string, or some of the choices.
     const choices = samples.editsOf(first.spec).filter(({ isChoice, value }) => isChoice && value !== undefined);
     const others = [
@@ -180,7 +172,9 @@ class Trial {
     const order = orders.find(({ emptyReads }) => emptyReads.length > 0);
     if (order === undefined) return false;
     const namesIn = ({ children }: TrialResult): string => String(formatJson(children).match(/"name": ?"[^"]*"/g));
-    return !order.emptyReads.every(canAnswerInFull) || namesIn(order) !== namesIn(await this.orderWithAnswers(order.spec));
+    return (
+      !order.emptyReads.every(canAnswerInFull) || namesIn(order) !== namesIn(await this.orderWithAnswers(order.spec))
+    );
   }
 
   /** Whether the module may have thrown on purpose, because it does not like a made-up value. */
@@ -195,7 +189,11 @@ class Trial {
       if (typeof output === "object") for (const name of output.upgradeJobs ?? []) this.#upgradeJobs.add(name);
       return output;
     };
-    return renderSample(this.#kind, spec, { renderer: { ...this.#renderer, renderChart }, cast: this.#cast, ...options });
+    return renderSample(this.#kind, spec, {
+      renderer: { ...this.#renderer, renderChart },
+      cast: this.#cast,
+      ...options,
+    });
   }
 
   /** Renders a spec, or if that fails, the spec without one of its optional fields. The other fields are still worth a try. */

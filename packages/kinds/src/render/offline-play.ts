@@ -1,5 +1,13 @@
 /** Gets a render past its calls of `need` without a cluster, by letting stand-ins react to the children that it has so far. */
-import { groupOf, type JsonObject, jsonEquals, type KubernetesObject, objectAt, textAt, textMapAt } from "@slipway/objects";
+import {
+  groupOf,
+  type JsonObject,
+  jsonEquals,
+  type KubernetesObject,
+  objectAt,
+  textAt,
+  textMapAt,
+} from "@slipway/objects";
 import { applyDefaults, type StructuralSchema } from "@slipway/objects/schema";
 import { encodeBase64 } from "@slipway/objects/secrets";
 import type { StandIn } from "../author/stand-in.ts";

@@ -1,5 +1,15 @@
 /** Makes up a short instance that a cluster accepts. Each value is the first of its candidates that passes its own schema. */
-import { isJsonObject, type JsonObject, type JsonValue, type KubernetesObject, listAt, numberAt, objectAt, objectsAt, textAt } from "@slipway/objects";
+import {
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  type KubernetesObject,
+  listAt,
+  numberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+} from "@slipway/objects";
 import { instancesServedBy, rootSchemaOf } from "../definition/instance-crd.ts";
 import { admit } from "../schema/admit.ts";
 import { sampleSpec, sampleTexts } from "../schema/sample-spec.ts";
@@ -15,7 +25,10 @@ export interface Example {
 }
 
 export function exampleInstance(crd: KubernetesObject): Example {
-  const { kind: { group, version, kind }, specSchema } = instancesServedBy(crd);
+  const {
+    kind: { group, version, kind },
+    specSchema,
+  } = instancesServedBy(crd);
   const schemas = {
     name: objectAt(metadataSchema(rootSchemaOf(crd)), "properties", "name"),
     spec: readSpecNames(specSchema).schema,
@@ -43,7 +56,8 @@ function exampleOf(node: JsonObject, index = 0): JsonValue {
   let first: JsonValue | undefined;
   for (const value of candidatesOf(node, index)) {
     first ??= value;
-    if (valid.includes(value) || admit({ value }, { type: "object", properties: { value: node } }).problems.length > 0) continue;
+    if (valid.includes(value) || admit({ value }, { type: "object", properties: { value: node } }).problems.length > 0)
+      continue;
     valid.push(value);
     if (typeof value === "object" || valid.length > index) return value;
   }
@@ -91,7 +105,15 @@ function numbersOf(node: JsonObject): readonly number[] {
   const [least = 0, most = 0, step = 1] = ["minimum", "maximum", "multipleOf"].map((name) => numberAt(node, name));
   const lowest = Math.ceil(least / step) * step;
   const isNegative = most <= 0;
-  return [step, 2 * step, 3 * step, ...(isNegative ? [most, most - step] : []), lowest, lowest + step, (least + most) / 2];
+  return [
+    step,
+    2 * step,
+    3 * step,
+    ...(isNegative ? [most, most - step] : []),
+    lowest,
+    lowest + step,
+    (least + most) / 2,
+  ];
 }
 
 function textsOf(node: JsonObject): readonly JsonValue[] {

@@ -62,7 +62,8 @@ function typeOf(schema: JsonObject): string {
   if (schema["x-kubernetes-int-or-string"] === true) return "integer or string";
   if (schema.type === "array") return `list of ${typeOf(objectAt(schema, "items"))}`;
   if (isJsonObject(schema.additionalProperties)) return `map of ${typeOf(schema.additionalProperties)}`;
-  if (schema.type === "object" && schema["x-kubernetes-preserve-unknown-fields"] === true) return "object with any fields";
+  if (schema.type === "object" && schema["x-kubernetes-preserve-unknown-fields"] === true)
+    return "object with any fields";
   return textAt(schema, "type") || "anything";
 }
 

@@ -2,7 +2,19 @@
  * Turns a CRD's structural schema into a JSON Schema, draft 7. That refuses unknown fields, as kubectl does, and otherwise
  * leaves out a rule rather than refuse what a cluster accepts.
  */
-import { isJsonObject, type JsonObject, type JsonValue, type KubernetesObject, listAt, memberAt, objectAt, objectsAt, textAt, textsAt, withValueAt } from "@slipway/objects";
+import {
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  type KubernetesObject,
+  listAt,
+  memberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+  textsAt,
+  withValueAt,
+} from "@slipway/objects";
 import { instancesServedBy } from "../definition/instance-crd.ts";
 import { keywordsTo, parsePath } from "../schema/field-paths.ts";
 import { readSpecNames } from "../schema/served-schema.ts";
@@ -10,9 +22,19 @@ import { metadataSchema } from "./metadata-schema.ts";
 import { portablePattern } from "./patterns.ts";
 
 const sharedKeywords: ReadonlySet<string> = new Set([
-  "description", "type", "default", "enum", "multipleOf", "minLength", "maxLength", "minItems", "maxItems", "maxProperties",
+  "description",
+  "type",
+  "default",
+  "enum",
+  "multipleOf",
+  "minLength",
+  "maxLength",
+  "minItems",
+  "maxItems",
+  "maxProperties",
   // These two are for the YAML language server.
-  "deprecationMessage", "doNotSuggest",
+  "deprecationMessage",
+  "doNotSuggest",
 ]);
 
 /** The formats that mean the same in both dialects. A `duration`, for example, is `1h` in one and `PT1H` in the other. */
@@ -73,7 +95,10 @@ const resourceFields: JsonObject = {
 };
 
 function convertMembers(node: JsonObject): JsonObject {
-  const fields = { ...objectAt(node, "properties"), ...(node["x-kubernetes-embedded-resource"] === true && resourceFields) };
+  const fields = {
+    ...objectAt(node, "properties"),
+    ...(node["x-kubernetes-embedded-resource"] === true && resourceFields),
+  };
   const names = Object.keys(fields);
   const required = requiredFieldsOf(node);
   // The server drops an optional field that is null.
@@ -88,7 +113,9 @@ function convertMembers(node: JsonObject): JsonObject {
     ...(!hasDefaults && { minProperties: node.minProperties }),
     ...(names.length > 0 && { properties: Object.fromEntries(properties) }),
     ...(isClosed && { additionalProperties: false }),
-    ...(isJsonObject(node.additionalProperties) && { additionalProperties: orNull(convert(node.additionalProperties)) }),
+    ...(isJsonObject(node.additionalProperties) && {
+      additionalProperties: orNull(convert(node.additionalProperties)),
+    }),
   };
 }
 

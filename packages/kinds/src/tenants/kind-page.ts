@@ -13,12 +13,21 @@ type Section = readonly (string | false)[];
 /** A kind's page for its tenants, in Markdown. */
 export function kindPage(offered: OfferedKind, example: Example): string {
   const { crd } = offered;
-  const sections = [introduction(crd), exampleSection(example), fieldSection(crd), statusSection(crd), actionSection(offered)];
+  const sections = [
+    introduction(crd),
+    exampleSection(example),
+    fieldSection(crd),
+    statusSection(crd),
+    actionSection(offered),
+  ];
   return `${sections.flat().filter(Boolean).join("\n\n")}\n`;
 }
 
 function introduction(crd: KubernetesObject): Section {
-  const { kind: { group, version, kind }, isNamespaced } = instancesServedBy(crd);
+  const {
+    kind: { group, version, kind },
+    isNamespaced,
+  } = instancesServedBy(crd);
   const others = servedVersions(crd).flatMap((each) => (each === version ? [] : code(`${group}/${each}`)));
   const schema = `${kind.toLowerCase()}_${version}.json`;
   return [

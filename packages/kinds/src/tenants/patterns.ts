@@ -26,7 +26,9 @@ function compiles(source: string, flags: string): boolean {
 
 /** A group's opening, a class, an escape or one character, and then its quantifier. */
 const token = /(\((?:\?:)?|\[(?:\\.|[^\]\\])*\]|\\(?:x..|[pP]\{\w+\}|.)|.)(?:([?*+]|\{\d+(?:,\d*)?\})\??)?/gsu;
-const characters = [..."a1Abcdefghijklmnopqrstuvwxyz023456789BCDEFGHIJKLMNOPQRSTUVWXYZ-._/:@ =+*,;#%&!?$~^|\\()[]{}<>'\""];
+const characters = [
+  ..."a1Abcdefghijklmnopqrstuvwxyz023456789BCDEFGHIJKLMNOPQRSTUVWXYZ-._/:@ =+*,;#%&!?$~^|\\()[]{}<>'\"",
+];
 
 /**
  * Makes up a text that is likely to match a pattern, from the first of each group's alternatives.

@@ -8,7 +8,11 @@ import { readyColumns } from "../definition/status-schema.ts";
  *
  * @param published the schema of `preferred`, which all `versions` of a kind share
  */
-export function crdFromPublished(preferred: ApiResource, versions: readonly string[], published: JsonObject): KubernetesObject {
+export function crdFromPublished(
+  preferred: ApiResource,
+  versions: readonly string[],
+  published: JsonObject,
+): KubernetesObject {
   const { group, kind, resource: plural, namespaced } = preferred;
   const { "x-kubernetes-group-version-kind": _, ...root } = withoutAdditions(published);
   const { spec, status } = objectAt(root, "properties");

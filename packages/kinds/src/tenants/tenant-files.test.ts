@@ -62,6 +62,8 @@ test.for([
 });
 
 test("an author's text stays text", () => {
-  expect(plainText("1. ![a](b)\n\n<img> &amp; `c` _d_ DATABASE_URL")).toBe("1\\. !\\[a\\](b) &lt;img&gt; &amp;amp; \\`c\\` \\_d\\_ DATABASE_URL");
+  expect(plainText("1. ![a](b)\n\n<img> &amp; `c` _d_ DATABASE_URL")).toBe(
+    "1\\. !\\[a\\](b) &lt;img&gt; &amp;amp; \\`c\\` \\_d\\_ DATABASE_URL",
+  );
   expect(code("a`<b>")).toBe("`` a`<b> ``");
 });

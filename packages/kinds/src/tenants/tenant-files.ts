@@ -1,4 +1,11 @@
-import { formatJson, formatYamlDocument, type KubernetesObject, objectsAt, sortMembers, textAt } from "@slipway/objects";
+import {
+  formatJson,
+  formatYamlDocument,
+  type KubernetesObject,
+  objectsAt,
+  sortMembers,
+  textAt,
+} from "@slipway/objects";
 import { instancesServedBy } from "../definition/instance-crd.ts";
 import { exampleInstance } from "./example-instance.ts";
 import { jsonSchemaOf } from "./json-schema.ts";

@@ -1,5 +1,6 @@
 /** What plain objects and the server's answers say, for sets and the controller of kinds. It is internal. */
 
+export { describeRange, type RangeKeywords, type RangeNote } from "../schema/describe-range.ts";
 export { groupBy } from "../util/group-by.ts";
 export {
   type ActionRequest,
@@ -83,4 +84,3 @@ export {
   podTemplatePath,
   rollsOut,
 } from "./workloads.ts";
-export { describeRange, type RangeKeywords, type RangeNote } from "../schema/describe-range.ts";

@@ -1,5 +1,5 @@
-import type { JsonValue } from "../json/json.ts";
 import { expect, test } from "vitest";
+import type { JsonValue } from "../json/json.ts";
 import { describeRange, type RangeKeywords } from "./describe-range.ts";
 
 const replicas = { type: "integer", minimum: 1, maximum: 20 };

@@ -271,14 +271,17 @@ test.for([
   expect(platform.says("Store")).toMatch(says);
 });
 
-test.for(["recovers", "gets new code"])("after resume, a returned tree that is not ready waits until it %s", async (end) => {
-  await using platform = await start({ returnOnFailure: true });
-  expect(await after(platform, platform.publish({ Store: bad }))).toBe("000 000 000");
-  await after(platform, platform.order("bank/a", { isBroken: true }));
-  expect(await after(platform, platform.run("resume Store"))).toBe("000 000 000");
-  expect(platform.says("Store")).toMatch(/has to pass first, but it is held, paused or not ready.*--skip bank\/a/);
-  const earlier = platform.moves.length;
-  await after(platform, end === "recovers" ? platform.order("bank/a") : platform.publish({ Store: 2 }));
-  const moves = platform.moves.slice(earlier).map(({ tree, code }) => `${tree} ${code.release}`);
-  expect(moves).toEqual(end === "recovers" ? ["bank/a 1", "bank/a 0"] : ["bank/a 2"]);
-});
+test.for(["recovers", "gets new code"])(
+  "after resume, a returned tree that is not ready waits until it %s",
+  async (end) => {
+    await using platform = await start({ returnOnFailure: true });
+    expect(await after(platform, platform.publish({ Store: bad }))).toBe("000 000 000");
+    await after(platform, platform.order("bank/a", { isBroken: true }));
+    expect(await after(platform, platform.run("resume Store"))).toBe("000 000 000");
+    expect(platform.says("Store")).toMatch(/has to pass first, but it is held, paused or not ready.*--skip bank\/a/);
+    const earlier = platform.moves.length;
+    await after(platform, end === "recovers" ? platform.order("bank/a") : platform.publish({ Store: 2 }));
+    const moves = platform.moves.slice(earlier).map(({ tree, code }) => `${tree} ${code.release}`);
+    expect(moves).toEqual(end === "recovers" ? ["bank/a 1", "bank/a 0"] : ["bank/a 2"]);
+  },
+);

@@ -1,9 +1,9 @@
 import { stat } from "node:fs/promises";
 import type { KindSpec } from "../../definition/kind-definition.ts";
 import { type Foreseen, foreseeRenderProblems, type NestedKind } from "../../render/foresee.ts";
+import type { Cast } from "../../render/offline-play.ts";
 import type { Renderer } from "../../render/renderer.ts";
 import type { ChildChecker } from "../../render/trial/child-checker.ts";
-import type { Cast } from "../../render/offline-play.ts";
 import { withNestedKinds } from "../../render/trial/nested-stand-ins.ts";
 import type { UncheckedCode } from "../../render/trial/unchecked-code.ts";
 import { tryKind } from "../../render/trial.ts";
@@ -26,7 +26,9 @@ interface Trial {
 /** Tries each kind, and logs the warnings. A trial that depends only on its definitions and on helm runs once, and is then replayed. */
 export async function logTrials(trials: readonly Trial[], log: (line: string) => void): Promise<void> {
   const printed: string[] = [];
-  const sandbox = createRenderer({ log: (line) => line.startsWith("warning: ") && printed.push(line.slice("warning: ".length)) });
+  const sandbox = createRenderer({
+    log: (line) => line.startsWith("warning: ") && printed.push(line.slice("warning: ".length)),
+  });
   const helm = trials.some(({ kind }) => kind.charts) ? await identifyHelm() : undefined;
   const run = async (
     { kind, isWhole, source, checks }: Trial,

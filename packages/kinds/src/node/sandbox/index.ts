@@ -98,7 +98,7 @@ function warmUp(threads: SandboxThreadPool): void {
  * @throws if the module has changed the built-in objects that its result is made with.
  */
 function resultOf(
-  { children, status, needs, verdicts = [], used, selections }: Rendering,
+  { children, status, needs, needsAt, verdicts = [], used, selections }: Rendering,
   { name: instance, hasPlaceholders }: RenderInput,
   effects: RenderSideEffects,
   mask: (text: string) => string,
@@ -128,6 +128,7 @@ function resultOf(
     observes: effects.observed.size > 0,
     asked: [...metadata.map((sort) => ({ sort })), ...effects.observed.values()],
     ...(hasPlaceholders && selections && { selections }),
+    ...(hasPlaceholders && typeof needsAt === "string" && { needsAt: mask(needsAt) }),
     ...(used === undefined && { isEarlyBundle: true }),
     ...(needs !== undefined && { needs: mask(`waiting for ${needs}`) }),
     ...(verdicts.length > 0 && {

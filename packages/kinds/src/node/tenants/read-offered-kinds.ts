@@ -1,6 +1,16 @@
 import { text as readText } from "node:stream/consumers";
 import { createKubeClient, type Transport } from "@slipway/deploy/client";
-import { type ApiResource, formatGroupKind, groupOf, type JsonObject, type KubeClient, type KubernetesObject, objectAt, objectsAt, parseJson } from "@slipway/objects";
+import {
+  type ApiResource,
+  formatGroupKind,
+  groupOf,
+  type JsonObject,
+  type KubeClient,
+  type KubernetesObject,
+  objectAt,
+  objectsAt,
+  parseJson,
+} from "@slipway/objects";
 import { groupBy, hasStatusCode } from "@slipway/objects/facts";
 import { kubernetesKinds } from "@slipway/objects/kubernetes";
 import { crdLabel } from "../../definition/instance-crd.ts";
@@ -34,7 +44,9 @@ export async function readOfferedKinds(options: ReadOptions): Promise<readonly O
   if (definitions === undefined) onForbidden("KindDefinitions", "the actions");
   const kinds: OfferedKind[] = [];
   for (const crd of crds) {
-    const definition = definitions?.items.filter(isKindDefinition).find(({ metadata }) => metadata.name === crd.metadata.name);
+    const definition = definitions?.items
+      .filter(isKindDefinition)
+      .find(({ metadata }) => metadata.name === crd.metadata.name);
     kinds.push({ crd, actions: definition === undefined ? unknownActions : await findActions(definition.spec) });
   }
   return kinds;
@@ -60,7 +72,11 @@ function asWritten(crd: KubernetesObject): KubernetesObject {
 async function readPublishedCrds(client: KubeClient, options: ReadOptions): Promise<KubernetesObject[]> {
   const { signal, onUnavailable } = options;
   const builtIn = new Set(kubernetesKinds().map(({ group }) => group));
-  const served = await client.kinds({ signal, refresh: true, onUnavailable: (apiVersion) => onUnavailable(groupOf(apiVersion)) });
+  const served = await client.kinds({
+    signal,
+    refresh: true,
+    onUnavailable: (apiVersion) => onUnavailable(groupOf(apiVersion)),
+  });
   const documents = new Map<string, readonly JsonObject[]>();
   const crds: KubernetesObject[] = [];
   for (const resources of groupBy(served, formatGroupKind).values()) {
@@ -69,16 +85,26 @@ async function readPublishedCrds(client: KubeClient, options: ReadOptions): Prom
     const apiVersion = `${preferred.group}/${preferred.version}`;
     const schemas = documents.get(apiVersion) ?? (await readInstanceSchemas(preferred, options));
     documents.set(apiVersion, schemas);
-    const schema = schemas.find((each) => objectsAt(each, "x-kubernetes-group-version-kind").some(({ kind }) => kind === preferred.kind));
+    const schema = schemas.find((each) =>
+      objectsAt(each, "x-kubernetes-group-version-kind").some(({ kind }) => kind === preferred.kind),
+    );
     const versions = resources.map(({ version }) => version);
     if (schema !== undefined) crds.push(crdFromPublished(preferred, versions, schema));
   }
   return crds;
 }
 
-async function readInstanceSchemas({ group, version }: ApiResource, { transport, signal, onUnavailable }: ReadOptions): Promise<readonly JsonObject[]> {
+async function readInstanceSchemas(
+  { group, version }: ApiResource,
+  { transport, signal, onUnavailable }: ReadOptions,
+): Promise<readonly JsonObject[]> {
   const path = `/openapi/v3/apis/${group}/${version}`;
-  const { status, body } = await transport.send({ method: "GET", path, headers: { accept: "application/json" }, signal });
+  const { status, body } = await transport.send({
+    method: "GET",
+    path,
+    headers: { accept: "application/json" },
+    signal,
+  });
   const text = await readText(body);
   if (status !== 200) {
     onUnavailable(group);

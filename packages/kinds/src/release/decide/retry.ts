@@ -53,7 +53,9 @@ function beginRetry(release: Release, returned: readonly Standing[], all: readon
  * way back. New code does not wait, because it may be what the tree lacks.
  */
 function mustRecoverFirst({ tree, health, isSettling }: BehindStanding, { returns, activeKinds }: Release): boolean {
-  const isSameCode = activeKinds.filter(needsProof).every(({ latest }) => returns.get(tree)?.revisions?.includes(latest));
+  const isSameCode = activeKinds
+    .filter(needsProof)
+    .every(({ latest }) => returns.get(tree)?.revisions?.includes(latest));
   return health === "down" && !isSettling && isSameCode;
 }
 

@@ -51,7 +51,9 @@ function shouldReturn(tree: Tree, release: Release, step: Step): boolean {
   const harm = judgeHarm(tree, [{ release, step }]);
   if (!harm?.isLasting) return false;
   const { blamed } = harm;
-  return blamed.tree === tree && release.activeKinds.includes(blamed.kind) && hasMoved(blamed) && returnsOnFailure(blamed);
+  return (
+    blamed.tree === tree && release.activeKinds.includes(blamed.kind) && hasMoved(blamed) && returnsOnFailure(blamed)
+  );
 }
 
 function needsVerdict(stored: TreeReturn | undefined, nowMs: number): boolean {

@@ -128,10 +128,7 @@ export function begunRoundsOf(tree: Tree, { kinds }: Release): readonly Round[] 
 }
 
 /** `resume` does without a verification that has stopped the release although it had failed before. */
-function runnable(
-  verifications: readonly MemberVerification[],
-  release: Release,
-): readonly MemberVerification[] {
+function runnable(verifications: readonly MemberVerification[], release: Release): readonly MemberVerification[] {
   const { activeKinds, snapshot } = release;
   const waived = activeKinds
     .flatMap((kind) => snapshot.forest.membersOf(kind, kind.state.excused ?? []))

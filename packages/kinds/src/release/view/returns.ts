@@ -4,9 +4,9 @@ import { byCodeUnit } from "@slipway/objects";
 import { foldTexts } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import type { TreeReturn } from "../../definition/release-record.ts";
+import { harmIn } from "../decide/harm.ts";
 import { presentReturnOf } from "../decide/recovery.ts";
 import type { TreeReturns } from "../decide/release.ts";
-import { harmIn } from "../decide/harm.ts";
 import type { Tree } from "../decide/trees.ts";
 
 /** Continues the name of the tree's root, without a full stop. */

@@ -5,8 +5,8 @@ import { causesAndSteps, type Failure, groupBy, type NextStep } from "@slipway/o
 import { listSome } from "../../definition/names.ts";
 import type { Harm } from "../../definition/release-record.ts";
 import { findBlamedMember } from "../decide/blame.ts";
-import type { TreeReturns } from "../decide/release.ts";
 import { harmIn } from "../decide/harm.ts";
+import type { TreeReturns } from "../decide/release.ts";
 import { wasDownBefore } from "../decide/return-on-failure.ts";
 import type { ScheduledRelease } from "../decide/schedule.ts";
 import { returnsOnFailure } from "../decide/settings.ts";

@@ -72,7 +72,8 @@ export function findChildDefects(
   const messages = [...ofWhole].filter(
     (message) =>
       !mayLackUnknownField(order, message.includes("Required value")) &&
-      (message.includes("must be of type") || !textsIn(order.invented).some((text) => message.includes(JSON.stringify(text)))),
+      (message.includes("must be of type") ||
+        !textsIn(order.invented).some((text) => message.includes(JSON.stringify(text)))),
   );
   return [...defects, ...messages.map((message) => ({ id: message, message, isExpectedIn, mayFollowRead }))];
 }
@@ -84,7 +85,9 @@ function mayLackUnknownField({ emptyReads }: TrialResult, isMissing: boolean): b
 
 function textsIn(value: JsonValue | undefined): readonly string[] {
   if (typeof value === "string") return [value];
-  return Object.entries(value ?? {}).flatMap(([name, inner]) => (/^(?:apiVersion|kind|metadata)$/.test(name) ? [] : textsIn(inner)));
+  return Object.entries(value ?? {}).flatMap(([name, inner]) =>
+    /^(?:apiVersion|kind|metadata)$/.test(name) ? [] : textsIn(inner),
+  );
 }
 
 function isStep(child: KubernetesObject): boolean {

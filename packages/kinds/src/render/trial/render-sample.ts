@@ -46,7 +46,15 @@ export async function renderSample(
   const metadata = { name: "sample", uid: "00000000-0000-4000-8000-000000000000" };
   const instance = { apiVersion: formatApiVersion(kind.group, kind.version), kind: kind.kind, metadata, spec };
   const options = { renderer: { ...renderer, render }, revision: `${kind.kind}.${kind.group}`, observed };
-  const empty = { spec, children: [], compiled: [], problems: [], played: [], invented: [], isPlayed: cast !== undefined };
+  const empty = {
+    spec,
+    children: [],
+    compiled: [],
+    problems: [],
+    played: [],
+    invented: [],
+    isPlayed: cast !== undefined,
+  };
   try {
     const result = await (cast
       ? renderWithStandIns(kind, instance, { ...options, cast })

@@ -36,7 +36,10 @@ export function describeStops(kind: KindSpec, orders: readonly TrialResult[]): r
 export function describeFailure({ kind }: KindSpec, order: TrialResult | undefined): UncheckedCode {
   const giveDefaults = "To go on, give the spec's fields defaults that work.";
   if (order?.failure === undefined)
-    return { message: `${kind} is not checked, because its schema accepts no made-up spec. ${giveDefaults}`, lacks: "input" };
+    return {
+      message: `${kind} is not checked, because its schema accepts no made-up spec. ${giveDefaults}`,
+      lacks: "input",
+    };
   const [, place, cause = order.failure] = /^(\S+:\d+:\d+): (.*)/s.exec(order.failure) ?? [];
   const emptyReads = order.emptyReads.map(describeLookup);
   const hasAsked = emptyReads.length > 0 || order.isPlayed;
