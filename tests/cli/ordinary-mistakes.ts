@@ -68,7 +68,7 @@ export const mistakes: readonly (readonly [cause: string, from: string, to: stri
   ["an env value is a number", "String(spec.port)", "spec.port", 46, /'number' is not assignable to type 'string'/],
   ["render is async", "render(chart,", "async render(chart,", 21, /async/],
   ["typo in an optional status field", "return { address:", "return { adress:", 50, /adress/],
-  ["a status field has the wrong type", "?.status?.availableReplicas", "?.status", 50, /available/],
+  ["a status field has the wrong type", "?.status?.availableReplicas", "?.status", 21, /status.available must be/],
   ["the lookup may find nothing", '"team")?.data?.name', '"team").data.name', 24, /possibly 'undefined'/],
   [
     "the child does not exist at the first render",
@@ -82,7 +82,7 @@ export const mistakes: readonly (readonly [cause: string, from: string, to: stri
     "matchLabels: labels",
     "matchLabels: { name }",
     41,
-    /selector.* does not match/,
+    /selector.* does not select the pods/,
   ],
   ["the Service selects no pod", "selector: labels,", `selector: { app: \`\${name}-web\` },`, 49, /selector/],
   ["no container port has that name", 'targetPort: "http"', 'targetPort: "web"', 49, /port named "web"/],

@@ -44,6 +44,7 @@ const internal = [
   "kinds/renames",
   "kinds/release",
   "kinds/sandbox",
+  "kinds/tenants",
   "objects/compose",
   "objects/diagnostics",
   "objects/facts",

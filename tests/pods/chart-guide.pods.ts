@@ -52,6 +52,7 @@ test.skipIf(namedContext)(
     };
 
     await run(`slipway install --kinds --image ${images.slipway} --yes`);
+    await run("slipway import"); // the guide begins in a new project, which has these classes
     await followUntil("helm install");
     const before = [await pods(), await password()];
     await followUntil("kubectl wait");

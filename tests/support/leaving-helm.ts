@@ -19,6 +19,7 @@ async function followGuide(guide: string, programs: Programs, kubeconfig: string
   );
   await chmod(join(bin, "slipway"), 0o755);
   await place.write({ ".state": `export KUBECONFIG=${kubeconfig}\n` });
+  await place.pass("slipway import"); // the guides begin in a new project, which has these classes
   const path = [bin, dirname(process.execPath), "/usr/bin", "/bin"].join(delimiter);
   const blocks = blocksOf(readFileSync(join(repository, "docs/guide", guide), "utf8"));
   expect(blocks.length).toBeGreaterThan(4);

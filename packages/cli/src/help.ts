@@ -7,7 +7,7 @@ const summaries: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "kinds of your own:": {
     init: "create a project; with --kind, one that defines a kind",
     dev: "run a control plane with your kinds, without a cluster",
-    kinds: "status|render|adopt|run|approve|pause|undo|resume|argocd-health",
+    kinds: "status|render|adopt|run|approve|pause|undo|resume|schemas|...",
     controller: "run the kinds of a cluster from this machine",
     dashboard: "serve a page on which to order and inspect instances",
   },

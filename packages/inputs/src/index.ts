@@ -1,6 +1,6 @@
 /** Reading programs, manifests, charts, kustomizations, CUE and kind modules as objects. */
 export type { InputHost } from "./host.ts";
-export { findKindModules, findStandInModules, isSourceFile } from "./kind-modules/find-modules.ts";
+export { findAllKindModules, findKindModules, findStandInModules, isSourceFile } from "./kind-modules/find-modules.ts";
 export {
   describeKind,
   isKindModule,

@@ -19,7 +19,7 @@ function copyStarter(starter: string, cwd: string): void {
   for (const path of globSync("kinds/*.ts", { cwd }))
     writeFiles(cwd, { [path]: read(path).replace(/^.*minReadySeconds.*\n/gm, "") });
   const webApp = read("kinds/web-app.ts").replace(/render\(chart, .*\) \{/, `$&\n${failingJob}`);
-  const allowed = webApp.includes("jobs.batch") ? webApp : webApp.replace("creates: [", '$&"jobs.batch", ');
+  const allowed = /jobs\.batch|^ +Job,$/m.test(webApp) ? webApp : webApp.replace("creates: [", '$&"jobs.batch", ');
   writeFiles(cwd, { "kinds/next.ts": `import { ApiObject as Probe } from "slipway/core";\n${allowed}` });
 }
 

@@ -54,7 +54,7 @@ const clean = /^0 \d+ objects .*0 warnings\n$/;
 
 test("each stand-in leads check one need further, up to the mistake", async () => {
   const { check, run, standIns } = project(`${twoNeeds} pod({ envFrm: [] });`);
-  expect(await check()).toMatch(/^0 thing\.ts:10:\d+: note: .*a network.*one for Vpc\.\n.*some code was not checked/);
+  expect(await check()).toMatch(/^0 thing\.ts:10:\d+: note: .*a network.*one for Vpc\..*\n.*some code was not checked/);
   standIns(vpc);
   expect(await check()).toMatch(/^0 thing\.ts:12:\d+: note: .*a subnet.*one for Subnet, .*lookup\("secrets", "net"\)/);
   standIns(vpc, subnet);
@@ -143,4 +143,24 @@ test("a key that appears once a child is live is not missing", async () => {
   const env = '[{ name: "A", valueFrom: { configMapKeyRef: { name, key: "host" } } }]';
   const body = `add("v1", "ConfigMap", { data: { port: "80", host: ${address} } }); pod({ env: ${env} });`;
   expect(await project(body).check()).toMatch(clean);
+});
+
+test.for([
+  {
+    what: "a need that another spec gets round",
+    body: `const ip = ${address}; if (!spec.host) { need(ip, "an address"); pod({ envFrm: [] }); }`,
+    says: /^1 .*envFrm/,
+  },
+  {
+    what: "a branch that fails on an empty lookup",
+    body: 'if (spec.host) lookup("secrets", "ca").data;',
+    says: /^0 thing\.ts:10.*not checked/,
+  },
+  {
+    what: "a port that is picked by its name",
+    body: 'pod({ ports: [{ containerPort: lookup("services", "db")?.spec.ports.find((each) => each.name === "pg")?.port }] });',
+    says: clean,
+  },
+])("check is right about $what", async ({ body, says }) => {
+  expect(await project(body, "z.object({ host: z.string().optional() })").check()).toMatch(says);
 });

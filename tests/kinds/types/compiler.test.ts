@@ -24,7 +24,11 @@ const mistakes = [
   },
   { render: 'async render(_) { return { phase: "Up" }; }', says: /render must not be async/ },
   { render: "async render(_) {}", lacksStatus: true, says: /render must not be async/ },
-  { render: 'render(_, { lookup }) { lookup(ConfigMap, "a")?.date; }', lacksStatus: true, says: /Did you mean 'data'/ },
+  {
+    render: 'render(_, { lookup }) { lookup(ConfigMap, "a")?.date; }',
+    lacksStatus: true,
+    says: /'date' does not exist on type 'ConfigMapProps/,
+  },
   {
     render: "render(_, { list }) { list(Namespace)[0]?.status?.phaze; }",
     lacksStatus: true,

@@ -1,7 +1,7 @@
 /** Where `slipway kinds schemas` gets its kinds. Finding none is an error, because it would empty the folder. */
 import { actingAs } from "@slipway/deploy/internal";
 import { createTransport } from "@slipway/deploy/node";
-import { describeKind, findKindFolders, shortPath } from "@slipway/inputs";
+import { describeKind, findAllKindModules, shortPath } from "@slipway/inputs";
 import { instanceCrd } from "@slipway/kinds/build";
 import { findActions, type OfferedKind, readOfferedKinds } from "@slipway/kinds/tenants";
 import { SlipwayError } from "@slipway/objects";
@@ -12,7 +12,7 @@ import { warnOn } from "../output/warn.ts";
 import { usage } from "../usage.ts";
 
 export async function kindsOfProject(given: readonly string[], host: CliHost): Promise<readonly OfferedKind[]> {
-  const paths = given.length > 0 ? given : findKindFolders(host.cwd);
+  const paths = given.length > 0 ? given : findAllKindModules(host.cwd);
   if (paths.length === 0)
     throw usage(
       "this folder has no kind modules. Pass their folder, or --cluster for the kinds that your cluster serves.",

@@ -1,4 +1,4 @@
-import { basename, dirname, resolve } from "node:path";
+import { basename, dirname, relative, resolve } from "node:path";
 import type { BuiltKind, UncheckedCode } from "@slipway/kinds/build";
 import type { ChildChecker } from "@slipway/kinds/publish";
 import type { InputHost } from "../host.ts";
@@ -65,17 +65,28 @@ export async function warnAfterTrials(
           warningsTo(host)(`warning: ${text}`),
         );
       };
-      const written = files
-        .filter((file) => basename(dirname(file)) !== "imports")
-        .map(readSource)
-        .join("\n");
+      const own = files.filter((file) => basename(dirname(file)) !== "imports");
+      const written = own.map(readSource).join("\n");
+      const locate = (name: string): string | undefined => locateProperty(name, module, own);
       const inFull = onUnchecked && {
         loadStandIns: async () => (await import("./project-stand-ins.ts")).loadProjectStandIns(module, host.cwd),
         onUnchecked: (code: UncheckedCode) => onUnchecked(path, code),
       };
-      return { kind, inFull, isWhole: mayLosePatches, source: written, checks: { inputs, load } };
+      return { kind, inFull, isWhole: mayLosePatches, source: written, locate, checks: { inputs, load } };
     },
   );
   await logTrials(trials, warningsTo(host));
   for (const text of describeBlockedReturns([...kinds.values()])) warningsTo(host)(`warning: ${text}`);
+}
+
+/** Guesses from the text, because a returned object does not record where it was written. A `return` tends to come last. */
+function locateProperty(name: string, module: string, files: readonly string[]): string | undefined {
+  const property = new RegExp(`(?<![\\w.])${name.replaceAll(/\W/g, ".")}["']?\\s*[:,}]`);
+  for (const file of [module, ...files]) {
+    const index = readSource(file)
+      .split("\n")
+      .findLastIndex((line) => property.test(line));
+    if (index !== -1) return `${relative(dirname(module), file)}:${index + 1}`;
+  }
+  return undefined;
 }

@@ -3,9 +3,11 @@
  * before it comes to the cause. Its only short error at a method is that for an unknown property, so a kind with such a mistake is
  * compared with a type that has no `render`, and whose argument says why.
  */
-import type { Kind } from "./define-kind.ts";
+import type { KindSettings } from "./kind-settings.ts";
 
-interface RenderMistake<Cause> extends Partial<Record<Exclude<keyof Kind, "render">, unknown>> {
+type OtherMember = keyof KindSettings | "spec" | "name" | "renamed" | "status" | "config";
+
+interface RenderMistake<Cause> extends Partial<Record<OtherMember, unknown>> {
   readonly mistake: Cause;
 }
 

@@ -127,7 +127,9 @@ export interface Rendering {
   readonly status: JsonObject;
   /** What `need` lacks. `children` is then incomplete, and `status` empty. */
   readonly needs?: string | undefined;
-  /** Where that `need` is, as `file:line:column`. */
+  /** The names in the returned status, also those whose value is `undefined`. */
+  readonly statusFields?: readonly string[] | undefined;
+  /** Where the `need` is, as `file:line:column`. */
   readonly needsAt?: string | undefined;
   readonly verdicts?: readonly Verdict[] | undefined;
   readonly selections?: readonly Selection[] | undefined;

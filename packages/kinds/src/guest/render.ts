@@ -60,7 +60,14 @@ export function render(kind: Kind, request: GuestRequest & { readonly call: "ren
   });
   const whole =
     state.needs === undefined
-      ? unlessWaiting(() => serialize(app, nulls, request, { status: status as JsonObject, verdicts, used }))
+      ? unlessWaiting(() =>
+          serialize(app, nulls, request, {
+            status: status as JsonObject,
+            statusFields: Object.keys(status),
+            verdicts,
+            used,
+          }),
+        )
       : undefined;
   if (whole !== undefined && state.needs === undefined) return whole;
   keepOnly(app, observed);

@@ -23,6 +23,7 @@ import { canAnswerInFull, makeUpAnswer } from "./trial/made-up-answer.ts";
 import { renderSample, type SampleOptions } from "./trial/render-sample.ts";
 import type { TrialResult } from "./trial/trial-result.ts";
 import { describeFailure, describeStops, type UncheckedCode } from "./trial/unchecked-code.ts";
+import { findUnknownStatus, type LocateProperty } from "./trial/unknown-status.ts";
 
 /** A kind that is published along with the one that nests it. */
 export type NestedKind = Pick<KindSpec, "group" | "kind" | "schema">;
@@ -32,6 +33,7 @@ interface Surroundings {
   readonly checker: ChildChecker | undefined;
   /** The text of the module's own files. */
   readonly source: string | undefined;
+  readonly locate?: LocateProperty | undefined;
   /** @default a `need` ends each render */
   readonly cast?: Cast | undefined;
 }
@@ -39,6 +41,8 @@ interface Surroundings {
 export interface Foreseen {
   readonly warnings: readonly string[];
   readonly unchecked: readonly UncheckedCode[];
+  /** Whether a render has waited for the cluster, even if another spec gets round that `need`. */
+  readonly hasWaited?: boolean;
 }
 
 interface Stall extends StallingChange {
@@ -108,18 +112,24 @@ export async function foreseeRenderProblems(
   const idleLines = (mayReadNames: boolean): readonly string[] =>
     findIdleLines({ ...surroundings, kind, orders: rendered, mayReadNames });
   const idle = idleLines(false).length === 0 ? [] : idleLines(await trial.mayReadNames(rendered));
-  const failed = rendered.length === 0 ? [first] : trial.failuresAfterNeeds.slice(0, 1);
+  const failed = rendered.length === 0 ? [first] : trial.failuresWithoutCluster.slice(0, 1);
   return {
-    warnings: [...defects, ...idle, ...describeStalls(kind.kind, stalls)],
+    warnings: [
+      ...defects,
+      ...findUnknownStatus(kind, rendered, surroundings.locate),
+      ...idle,
+      ...describeStalls(kind.kind, stalls),
+    ],
     unchecked: [...describeStops(kind, rendered), ...failed.map((each) => describeFailure(kind, each))],
+    hasWaited: rendered.some(({ stop }) => stop?.hasAsked),
   };
 }
 
 class Trial {
   /** The renders that have a result, and have seen no live children. */
   readonly orders: TrialResult[] = [];
-  /** The renders that have failed in code which only stand-ins have let them reach. */
-  readonly failuresAfterNeeds: TrialResult[] = [];
+  /** The renders that have failed after an empty `lookup`, or in code which only stand-ins have let them reach. */
+  readonly failuresWithoutCluster: TrialResult[] = [];
   readonly #kind: KindSpec;
   readonly #source: string;
   readonly #cast: Cast | undefined;
@@ -145,9 +155,14 @@ class Trial {
     const order = await this.#render(spec, { observed }, isOnce);
     if (observed.length > 0) return order;
     if (order.failure === undefined) this.orders.push(order);
-    else if (order.isPlayed && !this.#mayBeRefusal(order) && (await this.#render(spec, { cast: undefined })).stop)
-      this.failuresAfterNeeds.push(order);
+    else if (!this.#mayBeRefusal(order) && (await this.#dependsOnCluster(order)))
+      this.failuresWithoutCluster.push(order);
     return order;
+  }
+
+  async #dependsOnCluster({ spec, failure, emptyReads, isPlayed }: TrialResult): Promise<boolean> {
+    if (emptyReads.length > 0 && (await this.orderWithAnswers(spec)).failure !== failure) return true;
+    return isPlayed && (await this.#render(spec, { cast: undefined })).stop !== undefined;
   }
 
   /** Renders a spec in a cluster where each `lookup` and `list` finds something. */
@@ -162,7 +177,8 @@ class Trial {
       const { spec, failure, emptyReads, isPlayed } = order;
       if ((isPlayed || emptyReads.length > 0) && this.#mayBeRefusal(order)) return false;
       if (emptyReads.length === 0) continue;
-      if (!emptyReads.every(canAnswerInFull) || (await this.orderWithAnswers(spec)).failure !== failure) return false;
+      if (!canAnswerInFull(emptyReads, this.#source) || (await this.orderWithAnswers(spec)).failure !== failure)
+        return false;
     }
     return true;
   }
@@ -173,13 +189,14 @@ class Trial {
     if (order === undefined) return false;
     const namesIn = ({ children }: TrialResult): string => String(formatJson(children).match(/"name": ?"[^"]*"/g));
     return (
-      !order.emptyReads.every(canAnswerInFull) || namesIn(order) !== namesIn(await this.orderWithAnswers(order.spec))
+      !canAnswerInFull(order.emptyReads, this.#source) ||
+      namesIn(order) !== namesIn(await this.orderWithAnswers(order.spec))
     );
   }
 
   /** Whether the module may have thrown on purpose, because it does not like a made-up value. */
   #mayBeRefusal({ failure = "" }: TrialResult): boolean {
-    if (/: (?:Type|Reference)Error: /.test(failure)) return false;
+    if (/: (?:Type|Reference)Error: |to the kind's reads|already a Construct/.test(failure)) return false;
     return /\bthrow\b|\.parse\(|\bnew URL\(/.test(this.#source);
   }
 

@@ -43,5 +43,7 @@ export function remedyForStop(kind: string, stop: Omit<RenderStop, "place" | "ne
     ...(emptyReads.length > 0 ? [`for ${kind} whose objects answer ${emptyReads.join(" and ")}`] : []),
   ];
   if (wanted.length === 0) return "To go on, have a stand-in (defineStandIn) beside the kind return that value.";
-  return `To go on, put a stand-in (defineStandIn) beside the kind: one ${wanted.join(", or one ")}.`;
+  const ofNested =
+    absentKinds.length > 0 ? " A nested kind of your own needs none if check is given both modules." : "";
+  return `To go on, put a stand-in (defineStandIn) beside the kind: one ${wanted.join(", or one ")}.${ofNested}`;
 }

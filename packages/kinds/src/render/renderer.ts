@@ -93,6 +93,9 @@ export type RenderResult =
       readonly needs?: string | undefined;
       /** @internal Where that `need` is, as `file:line:column`. */
       readonly needsAt?: string | undefined;
+      /** @internal The names in the returned status, also those whose value is `undefined`. */
+      readonly statusFields?: readonly string[] | undefined;
+
       /** @internal What `annotate` and `keepClaim` have found. Only a render with placeholders has it, because it is not masked. */
       readonly selections?: readonly Selection[] | undefined;
       /** What the rules of `readyWhen` say. @default there are none */

@@ -6,6 +6,7 @@ import type { Renderer } from "../../render/renderer.ts";
 import type { ChildChecker } from "../../render/trial/child-checker.ts";
 import { withNestedKinds } from "../../render/trial/nested-stand-ins.ts";
 import type { UncheckedCode } from "../../render/trial/unchecked-code.ts";
+import type { LocateProperty } from "../../render/trial/unknown-status.ts";
 import { tryKind } from "../../render/trial.ts";
 import { findHelm } from "../helm/find-helm.ts";
 import { createRenderer } from "../sandbox/index.ts";
@@ -17,6 +18,7 @@ interface Trial {
   readonly isWhole: boolean;
   /** The text of the module's own files. @default fewer mistyped names are found */
   readonly source?: string | undefined;
+  readonly locate?: LocateProperty | undefined;
   /** How children are validated. `inputs` differs whenever the checker's verdicts may. @default children are not validated */
   readonly checks?: { readonly inputs: unknown; load(): Promise<ChildChecker> } | undefined;
   /** For a caller that wants all of the code checked. @default a `need` ends the renders, and nothing says so */
@@ -31,7 +33,7 @@ export async function logTrials(trials: readonly Trial[], log: (line: string) =>
   });
   const helm = trials.some(({ kind }) => kind.charts) ? await identifyHelm() : undefined;
   const run = async (
-    { kind, isWhole, source, checks }: Trial,
+    { kind, isWhole, source, locate, checks }: Trial,
     nested: readonly NestedKind[],
     key: readonly unknown[],
   ): Promise<Foreseen> => {
@@ -56,18 +58,22 @@ export async function logTrials(trials: readonly Trial[], log: (line: string) =>
     const foreseen =
       kind.charts && helm === undefined
         ? withoutHelm(kind)
-        : await foreseeRenderProblems(kind, renderer, { nested, source, checker: await checks?.load() });
+        : await foreseeRenderProblems(kind, renderer, { nested, source, locate, checker: await checks?.load() });
     printed.length = 0; // what the code says about made-up edits helps nobody
     const result = { ...foreseen, warnings: [...own, ...ofTexts, ...foreseen.warnings] };
     if (isRepeatable) writeBuildCache(key, result);
     return result;
   };
   // Stand-ins run outside the sandbox and may read anything, so this trial is never replayed.
-  const play = async ({ kind, source, checks }: Trial, nested: readonly NestedKind[], own: Cast): Promise<Foreseen> => {
+  const play = async (
+    { kind, source, locate, checks }: Trial,
+    nested: readonly NestedKind[],
+    own: Cast,
+  ): Promise<Foreseen> => {
     const checker = await checks?.load();
     const others = trials.map((each) => each.kind).filter((each) => each !== kind);
     const cast = withNestedKinds({ ...own, schemaOf: checker?.schemaOf }, others, sandbox);
-    const foreseen = await foreseeRenderProblems(kind, sandbox, { nested, source, checker, cast });
+    const foreseen = await foreseeRenderProblems(kind, sandbox, { nested, source, locate, checker, cast });
     printed.length = 0;
     return foreseen;
   };
@@ -78,10 +84,12 @@ export async function logTrials(trials: readonly Trial[], log: (line: string) =>
         .map(({ kind: { group, kind, schema } }) => ({ group, kind, schema }));
       const key = ["trial", trial, nested, trial.kind.charts && helm];
       const plain = readBuildCache<Foreseen>(key) ?? (await run(trial, nested, key));
-      const lacksCluster = plain.unchecked.some(({ lacks }) => lacks === "cluster");
+      const lacksCluster = plain.hasWaited || plain.unchecked.some(({ lacks }) => lacks === "cluster");
       const last = inFull && lacksCluster ? await play(trial, nested, await inFull.loadStandIns()) : plain;
       for (const warning of new Set([...plain.warnings, ...last.warnings])) log(`warning: ${warning}`);
-      for (const code of last.unchecked) inFull?.onUnchecked(code);
+      const nestsChart = trials.some(({ kind }) => kind.charts && nested.some((each) => each.kind === kind.kind));
+      for (const code of last.unchecked)
+        inFull?.onUnchecked(nestsChart && helm === undefined ? { ...code, lacks: "helm" } : code);
     }
   } finally {
     await sandbox[Symbol.asyncDispose]();

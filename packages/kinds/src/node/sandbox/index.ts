@@ -98,7 +98,7 @@ function warmUp(threads: SandboxThreadPool): void {
  * @throws if the module has changed the built-in objects that its result is made with.
  */
 function resultOf(
-  { children, status, needs, needsAt, verdicts = [], used, selections }: Rendering,
+  { children, status, statusFields, needs, needsAt, verdicts = [], used, selections }: Rendering,
   { name: instance, hasPlaceholders }: RenderInput,
   effects: RenderSideEffects,
   mask: (text: string) => string,
@@ -127,6 +127,7 @@ function resultOf(
     generated,
     observes: effects.observed.size > 0,
     asked: [...metadata.map((sort) => ({ sort })), ...effects.observed.values()],
+    ...(hasPlaceholders && statusFields && { statusFields }),
     ...(hasPlaceholders && selections && { selections }),
     ...(hasPlaceholders && typeof needsAt === "string" && { needsAt: mask(needsAt) }),
     ...(used === undefined && { isEarlyBundle: true }),

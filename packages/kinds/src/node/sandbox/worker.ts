@@ -125,7 +125,9 @@ function resultOf(ending: MachineRunResult, activity: string, findFrames: FrameF
     memory: `${activity} exceeded its limit of ${HEAP_MIB} MiB of memory.`,
     threw: plainErrors.includes(name) ? message : `${name}: ${message}`,
   }[ending.ended];
-  const [frame] = findFrames(stack);
+  // The constructor of an imported class only passes on what its caller has written.
+  const frames = findFrames(stack);
+  const frame = frames.find(({ place }) => !/(?:^|\/)imports\/[^/]+$/.test(place)) ?? frames[0];
   return {
     failure: frame === undefined ? fact : `${frame.place}: ${fact}`,
     isOverLimit: ending.ended !== "threw",

@@ -71,16 +71,16 @@ export function findChildDefects(
   const isExpectedIn = places.some(isMadeUpValue) ? (): boolean => true : undefined;
   const messages = [...ofWhole].filter(
     (message) =>
-      !mayLackUnknownField(order, message.includes("Required value")) &&
+      !mayLackUnknownField(order, source, message.includes("Required value")) &&
       (message.includes("must be of type") ||
         !textsIn(order.invented).some((text) => message.includes(JSON.stringify(text)))),
   );
   return [...defects, ...messages.map((message) => ({ id: message, message, isExpectedIn, mayFollowRead }))];
 }
 
-/** Whether a missing value may come from a custom resource, for which no made-up answer can show that. */
-function mayLackUnknownField({ emptyReads }: TrialResult, isMissing: boolean): boolean {
-  return isMissing && !emptyReads.every(canAnswerInFull);
+/** Whether a missing value may come from a lookup for which no made-up answer can show that. */
+function mayLackUnknownField({ emptyReads }: TrialResult, source: string, isMissing: boolean): boolean {
+  return isMissing && !canAnswerInFull(emptyReads, source);
 }
 
 function textsIn(value: JsonValue | undefined): readonly string[] {
@@ -146,7 +146,8 @@ function judge(
   const isBlank = isScalar && (!value || String(value).includes("undefined"));
   const isMissing = isScalar ? isBlank : Object.keys(value ?? {}).length === 0 || fact.includes("Required value");
   const isReference = code === "UNMATCHED_REFERENCE";
-  if ((isBlank && order.hasObserved) || mayLackUnknownField(order, isMissing || isReference)) return undefined;
+  if ((isBlank && order.hasObserved) || mayLackUnknownField(order, subject.source, isMissing || isReference))
+    return undefined;
   if (typeof value === "string" && isInvented(value, order)) return undefined;
   if (isReference && mayGetTarget(String(value), subject)) return undefined;
   if (severity === "warning" && order.stop !== undefined) return undefined;

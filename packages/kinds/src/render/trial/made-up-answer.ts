@@ -39,9 +39,10 @@ export function makeUpAnswer(lookup: Lookup, source: string): KubernetesObject {
   };
 }
 
-/** Whether {@link makeUpAnswer} knows the fields that the code could read. */
-export function canAnswerInFull(lookup: Lookup): boolean {
-  return findBuiltIn(lookup) !== undefined;
+/** Whether {@link makeUpAnswer} has all that the code could look for. It lacks a custom resource's fields, and an item with a particular value. */
+export function canAnswerInFull(lookups: readonly Lookup[], source: string): boolean {
+  const mayPickByValue = /\.(?:find|filter|some)\(/.test(source);
+  return lookups.every((lookup) => findBuiltIn(lookup) !== undefined && !mayPickByValue);
 }
 
 function findBuiltIn(lookup: Lookup): ReturnType<typeof kubernetesKinds>[number] | undefined {

@@ -14,7 +14,11 @@ export function withNestedKinds(cast: Cast, kinds: readonly KindSpec[], renderer
       const options = { renderer, revision, observed: [], cast: withNestedKinds(cast, others, renderer) };
       const { status, played, stop } = await renderWithStandIns(kind, instance, options, "settled");
       if (stop !== undefined) throw new Error(`the render of ${kind.kind} is itself ${stop.needs}.`);
-      return { status, objects: played.filter((object) => !kinds.some((each) => each.kind === object.kind)) };
+      const conditions = [{ type: "Ready", status: "True", reason: "Ready", observedGeneration: 1 }];
+      return {
+        status: { ...status, observedGeneration: 1, conditions },
+        objects: played.filter((object) => !kinds.some((each) => each.kind === object.kind)),
+      };
     },
   });
   return { ...cast, standIns: [...kinds.map(standInFor), ...cast.standIns] };

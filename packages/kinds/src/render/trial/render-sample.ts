@@ -17,7 +17,7 @@ export interface SampleOptions {
   readonly makeUp?: ((lookup: Lookup) => KubernetesObject) | undefined;
 }
 
-type Noted = Pick<TrialResult, "emptyReads" | "asked" | "hasObserved" | "hasSecrets" | "selections">;
+type Noted = Pick<TrialResult, "emptyReads" | "asked" | "hasObserved" | "hasSecrets" | "selections" | "unsetStatus">;
 
 /** Renders an instance with a made-up spec, and notes what the render has depended on. */
 export async function renderSample(
@@ -39,6 +39,7 @@ export async function renderSample(
       hasObserved: rendered?.asked?.length !== 0,
       hasSecrets: Object.keys({ ...input.secrets, ...rendered?.generated }).length > 0,
       selections: rendered?.selections ?? [],
+      unsetStatus: rendered?.statusFields?.filter((name) => !Object.hasOwn(rendered.status, name)),
     };
     return result;
   };

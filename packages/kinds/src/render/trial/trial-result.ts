@@ -29,5 +29,7 @@ export interface TrialResult {
   readonly played: readonly KubernetesObject[];
   /** The statuses and objects that the stand-ins have returned. */
   readonly invented: readonly JsonObject[];
+  /** The names in the returned status whose value is `undefined`. */
+  readonly unsetStatus?: readonly string[] | undefined;
   readonly hasSecrets: boolean;
 }
