@@ -63,7 +63,7 @@ export function render(kind: Kind, request: GuestRequest & { readonly call: "ren
       ? unlessWaiting(() =>
           serialize(app, nulls, request, {
             status: status as JsonObject,
-            statusFields: Object.keys(status),
+            statusFields: Object.keys(status as JsonObject),
             verdicts,
             used,
           }),
