@@ -46,6 +46,7 @@ const setUps = {
   tarball: providingNothing(ensureTarball),
   tools: providingNothing(() => ensureInstalled(join(root, "tools"))),
   "cdk8s-peers": providingNothing(() => ensureInstalled(join(root, "tests/drop-in/peers"))),
+  "yaml-language-server": providingNothing(() => ensureInstalled(join(root, "tests/tenants/peers"))),
   releases: providingNothing(async (signal) => {
     for (const release of releases) await ensureCheckout(release, signal);
   }),
@@ -96,6 +97,7 @@ const setUps = {
   "kubernetes-1.36": building("etcd", "kubectl", "kube-apiserver", "kube-controller-manager", "helm"),
   "go-clients": building("cel", "client-go", "go-operator", "ssa-order"),
   flux: building("source-controller", "helm-controller"),
+  kubeconform: building("kubeconform"),
   conformance: building("conformance", "conformance-webhook", "kubectl"),
   "cert-manager": buildingOperator("cert-manager"),
   "cloudnative-pg": providingNothing(async (signal) => {

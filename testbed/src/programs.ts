@@ -17,6 +17,7 @@ export type ProgramName =
   | "helm-controller"
   | "kube-apiserver"
   | "kube-controller-manager"
+  | "kubeconform"
   | "kubectl"
   | "kustomize-controller"
   | "plugin-barman-cloud"
@@ -99,6 +100,12 @@ const recipes: Readonly<Record<ProgramName, Recipe>> = {
   velero: velero("velero", "cmd/velero"),
   "velero-restore-helper": velero("velero", "cmd/velero-restore-helper"),
   "velero-plugin-for-aws": velero("velero-plugin-for-aws", "velero-plugin-for-aws"),
+  kubeconform: {
+    folder: "kubeconform",
+    module: "github.com/yannh/kubeconform",
+    package: "github.com/yannh/kubeconform/cmd/kubeconform",
+    isExtra: true,
+  },
   "conformance-webhook": {
     folder: "conformance",
     module: "k8s.io/kubernetes",

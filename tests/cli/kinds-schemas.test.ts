@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { writeKubeconfig } from "@slipway/apiserver/node";
@@ -32,7 +33,9 @@ function filesIn(name: string): Record<string, string> {
 
 beforeAll(async () => {
   expect(await run("kinds schemas", shop)).toMatch(/^0 .*schemas: 4 files, 4 new\n$/s);
-  expect(await run("synth -o published", shop)).toMatch(/^0 /);
+  // synth loads libraries with require, which cannot read the sources.
+  const command = join(import.meta.dirname, "../../packages/cli/dist/bin.js");
+  execFileSync(process.execPath, [command, "synth", shop, "-o", "published"], { cwd: folder.path, stdio: "pipe" });
 });
 
 test("a kind gets a CRD, a schema for each version and a page with a valid example, without its code or config", async () => {
