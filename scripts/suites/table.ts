@@ -220,10 +220,18 @@ const slow: readonly Row[] = [
     ],
   ),
 
-  ...about(["cli", "kinds", "objects"], [
-{ name: "tenant-tools", minutes: 1, files: ["tests/tenants/tools.slow.ts"], needs: ["yaml-language-server", "kubeconform", "only-loopback"] },
-{ name: "tenant-schemas", minutes: 1, files: ["tests/tenants/published.cluster.ts"], ...onCluster },
-]),
+  ...about(
+    ["cli", "kinds", "objects"],
+    [
+      {
+        name: "tenant-tools",
+        minutes: 1,
+        files: ["tests/tenants/tools.slow.ts"],
+        needs: ["yaml-language-server", "kubeconform", "only-loopback"],
+      },
+      { name: "tenant-schemas", minutes: 1, files: ["tests/tenants/published.cluster.ts"], ...onCluster },
+    ],
+  ),
 
   ...about(ofComposing, [
     { name: "synth", minutes: 9, files: [...synth, ...slowDropIn, "tests/{cdk8s,cli}/*.slow.ts"], ...built },

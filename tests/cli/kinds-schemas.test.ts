@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { writeKubeconfig } from "@slipway/apiserver/node";
 import { main } from "@slipway/cli";
 import { beforeAll, expect, test } from "vitest";
+import { parse } from "yaml";
 import { startTestCluster } from "../../packages/cli/src/testing.ts";
 import { serve } from "../kube-client/test-server.ts";
 import { streams } from "../support/dev-run.ts";
@@ -118,17 +118,9 @@ test("a cluster gives its administrator the project's files, and a user without 
   );
   expect(await run("kinds schemas --check --kubeconfig", server.kubeconfig)).toBe("0 schemas: up to date, 4 files\n");
 
-  const { certificate, key } = await server.certificates.issueClientCertificate({
-    commonName: "ann",
-    organizations: [],
-  });
-  const ann = join(server.folder, "ann");
-  await writeKubeconfig(ann, {
-    server: server.url,
-    ca: server.certificates.ca,
-    clientCertificate: certificate,
-    clientKey: key,
-  });
+  const kubeconfig = parse(readFileSync(server.kubeconfig, "utf8"));
+  kubeconfig.users[0].user.as = "ann";
+  const ann = folder.write("ann.json", JSON.stringify(kubeconfig));
   expect(await run("kinds schemas -o ann --kubeconfig", ann)).toMatch(/^0 .*leave out the actions/s);
   const files = filesIn("ann");
   const specIn = (some: typeof files): unknown => JSON.parse(some["acme.example/shop_v1.json"] ?? "").properties.spec;

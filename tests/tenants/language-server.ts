@@ -33,7 +33,9 @@ export async function openEditor(folder: string, schemas: JsonObject): Promise<E
     else if (method === "workspace/configuration")
       send({
         id,
-        result: objectsAt(params, "items").map(({ section }) => (section === "yaml" ? { ...offline, schemas } : {})),
+        result: objectsAt(params, "items").map(({ section }) =>
+          section === "yaml" ? { ...offline, schemas, yamlVersion: "1.1" } : {},
+        ),
       });
     else if (id !== undefined) send({ id, result: null });
   });

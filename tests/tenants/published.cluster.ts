@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { main } from "@slipway/cli";
 import { connect } from "@slipway/deploy/node";
+import type { JsonObject } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { kindDefinitionCrd } from "../../packages/kinds/src/definition/kind-definition-crd.ts";
@@ -28,4 +29,11 @@ test("kube-apiserver accepts the CRD, returns it to an administrator, and its fi
   expect(parse(read(`ann/${schema}`)).properties.spec).toEqual(parse(read(`schemas/${schema}`)).properties.spec);
   expect(await write("-o", "admin", "--kubeconfig", cluster.kubeconfig)).toBe(0);
   expect(read(`admin/${crd}`)).toBe(read(`schemas/${crd}`));
+
+  // The JSON Schema allows null where server-side apply does.
+  const shop = { apiVersion: "acme.example/v1", kind: "Shop", metadata: { name: "one", namespace: "default" } };
+  const apply = (spec: JsonObject): Promise<unknown> =>
+    client.apply({ ...shop, spec: { host: "a.apps.example", ...spec } }, { fieldManager: "tenant" });
+  await expect(apply({ share: null })).rejects.toThrow(/spec\.share.*must be of type number/);
+  expect(await apply({ tier: null })).toMatchObject({ spec: { tier: "free" } });
 });

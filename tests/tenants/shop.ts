@@ -22,6 +22,9 @@ export default defineKind({
       .string()
       .regex(/^[\u0400-\u04ff]+$/)
       .optional(),
+    address: z.string().meta({ format: "ipv6" }).optional(),
+    timeout: z.string().meta({ format: "duration" }).optional(),
+    properties: z.object({ required: z.string().regex(/^[\w\-_]+$/) }).optional(),
     values: z.looseObject({ debug: z.boolean().optional() }).optional(),
     limits: z.record(z.string(), z.object({ cpu: z.int() })).optional(),
     sidecar: kubernetesType("core.v1.Container").optional(),

@@ -37,8 +37,11 @@ const sharedKeywords: ReadonlySet<string> = new Set([
   "doNotSuggest",
 ]);
 
-/** The formats that mean the same in both dialects. A `duration`, for example, is `1h` in one and `PT1H` in the other. */
-const sharedFormats: readonly string[] = ["date", "date-time", "ipv4", "ipv6"];
+/**
+ * The formats that mean the same everywhere. A `duration` is `1h` in a cluster and `PT1H` in a JSON Schema, and the YAML
+ * language server refuses an `ipv6` such as `::ffff:192.0.2.1`.
+ */
+const sharedFormats: readonly string[] = ["date", "date-time", "ipv4"];
 
 /** The schema of a whole instance, in one of the CRD's `versions`. */
 export function jsonSchemaOf(crd: KubernetesObject, version: JsonObject): JsonObject {
@@ -53,7 +56,7 @@ export function jsonSchemaOf(crd: KubernetesObject, version: JsonObject): JsonOb
       kind: { type: "string", enum: [kind] },
       metadata: metadataSchema(root),
       spec: withDeprecations(objectAt(root, "properties", "spec")),
-      status: { ...objectAt(root, "properties", "status"), default: undefined, doNotSuggest: true },
+      status: { ...objectAt(root, "properties", "status"), default: undefined, nullable: true, doNotSuggest: true },
     },
   });
   return { $schema: "http://json-schema.org/draft-07/schema#", title: kind, ...whole };
@@ -83,7 +86,7 @@ function convert(node: JsonObject): JsonObject {
     ...(node.anyOf !== undefined && { anyOf: objectsAt(node, "anyOf").map(convert) }),
     ...convertMembers(node),
   };
-  // The server puts a default in the place of null.
+  // The server puts a default in the place of null. Server-side apply refuses any other null.
   return node.nullable === true || node.default !== undefined ? orNull(schema) : schema;
 }
 
@@ -101,11 +104,7 @@ function convertMembers(node: JsonObject): JsonObject {
   };
   const names = Object.keys(fields);
   const required = requiredFieldsOf(node);
-  // The server drops an optional field that is null.
-  const properties = names.map((name) => {
-    const field = convert(objectAt(fields, name));
-    return [name, required.includes(name) ? field : orNull(field)];
-  });
+  const properties = names.map((name) => [name, convert(objectAt(fields, name))]);
   const isClosed = node.type === "object" && node["x-kubernetes-preserve-unknown-fields"] !== true;
   const hasDefaults = names.some((name) => memberAt(fields, name, "default") !== undefined);
   return {
@@ -113,9 +112,7 @@ function convertMembers(node: JsonObject): JsonObject {
     ...(!hasDefaults && { minProperties: node.minProperties }),
     ...(names.length > 0 && { properties: Object.fromEntries(properties) }),
     ...(isClosed && { additionalProperties: false }),
-    ...(isJsonObject(node.additionalProperties) && {
-      additionalProperties: orNull(convert(node.additionalProperties)),
-    }),
+    ...(isJsonObject(node.additionalProperties) && { additionalProperties: convert(node.additionalProperties) }),
   };
 }
 

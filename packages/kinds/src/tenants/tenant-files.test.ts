@@ -7,13 +7,14 @@ import { portablePattern } from "./patterns.ts";
 import { tenantFiles } from "./tenant-files.ts";
 
 const text = { type: "string" };
+const names = { group: "acme.example", version: "v1", kind: "Thing", plural: "things" };
+const thing = { ...names, format: 1, scope: "Namespaced", creates: [], bundle: "" } as const;
 const rule = (rule: string): JsonObject => ({ "x-kubernetes-validations": [{ rule }] });
 
 /** The files of a kind whose spec requires one field. */
 function filesWith(field: JsonObject): { page: string; spec: JsonObject; warnings: string[] } {
   const spec = { type: "object", required: ["field"], properties: { field } };
-  const names = { group: "acme.example", version: "v1", kind: "Thing", plural: "things" };
-  const crd = instanceCrd({ ...names, format: 1, scope: "Namespaced", schema: { spec }, creates: [], bundle: "" });
+  const crd = instanceCrd({ ...thing, schema: { spec } });
   const warnings: string[] = [];
   const [, page, schema] = tenantFiles({ crd, actions: unknownActions }, (message) => warnings.push(message));
   return { page: page?.text ?? "", spec: objectAt(JSON.parse(schema?.text ?? ""), "properties", "spec"), warnings };
@@ -39,6 +40,15 @@ test("if no valid example is found, the author and the reader are told", () => {
   const { page, warnings } = filesWith({ ...text, ...rule("self.endsWith('.internal')") });
   expect(warnings).toEqual([expect.stringMatching(/spec\.field: .*\.meta\(\{ example/)]);
   expect(page).toContain("The cluster refuses these made-up values");
+});
+
+test("a version and a rename that a cluster once served leave no trace", () => {
+  const kind = { ...thing, schema: { spec: { type: "object", properties: { host: text } } } };
+  const earlier = instanceCrd({ ...kind, version: "v1alpha1", renamed: [{ from: "hostname", to: "host" }] });
+  const [ofCluster, ofProject] = [instanceCrd(kind, earlier), instanceCrd(kind)].map((crd) =>
+    tenantFiles({ crd, actions: unknownActions }, () => {}),
+  );
+  expect(ofCluster).toEqual(ofProject);
 });
 
 test("a required field with a default may be left out", () => {

@@ -37,7 +37,7 @@ export async function readOfferedKinds(options: ReadOptions): Promise<readonly O
   const { transport, signal, onForbidden } = options;
   const client = createKubeClient({ transport });
   const listed = await unlessForbidden(client.list(crdKind, { labelSelector: crdLabel, signal }));
-  const crds = listed?.items.map(asWritten) ?? (await readPublishedCrds(client, options));
+  const crds = listed?.items ?? (await readPublishedCrds(client, options));
   if (crds.length === 0) return [];
   const definitions = await unlessForbidden(client.list(kindDefinitionKind, { signal }));
   if (listed === undefined) onForbidden("CustomResourceDefinitions", "the limits of names");
@@ -54,19 +54,6 @@ export async function readOfferedKinds(options: ReadOptions): Promise<readonly O
 
 function unlessForbidden<Result>(request: Promise<Result>): Promise<Result | undefined> {
   return request.catch((error: unknown) => (hasStatusCode(error, 403) ? undefined : Promise.reject(error)));
-}
-
-/** A CRD without what the server and other tools have added to it. */
-function asWritten(crd: KubernetesObject): KubernetesObject {
-  const { conversion: _conversion, names: allNames, ...spec } = objectAt(crd, "spec");
-  const { singular: _singular, listKind: _listKind, ...names } = objectAt(allNames);
-  const annotations = Object.entries(crd.metadata.annotations ?? {}).filter(([key]) => key.startsWith("slipway/"));
-  const metadata = {
-    name: crd.metadata.name ?? "",
-    labels: { [crdLabel]: "true" },
-    ...(annotations.length > 0 && { annotations: Object.fromEntries(annotations) }),
-  };
-  return { apiVersion: crd.apiVersion, kind: crd.kind, metadata, spec: { ...spec, names } };
 }
 
 async function readPublishedCrds(client: KubeClient, options: ReadOptions): Promise<KubernetesObject[]> {
