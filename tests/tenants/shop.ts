@@ -23,6 +23,7 @@ export default defineKind({
       .regex(/^[\u0400-\u04ff]+$/)
       .optional(),
     address: z.string().meta({ format: "ipv6" }).optional(),
+    opens: z.iso.datetime().optional(),
     timeout: z.string().meta({ format: "duration" }).optional(),
     properties: z.object({ required: z.string().regex(/^[\w\-_]+$/) }).optional(),
     values: z.looseObject({ debug: z.boolean().optional() }).optional(),
@@ -35,7 +36,8 @@ export default defineKind({
   render(chart, { name, config, lookup }) {
     need(lookup("configmaps", "settings"), "the settings");
     const pod = { restartPolicy: "Never", containers: [{ name: "dump", image: "code-only", args: [config.token] }] };
-    const spec = { template: { spec: pod } };
+    const rules = [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] }];
+    const spec = { template: { spec: pod }, podFailurePolicy: { rules } };
     action(new ApiObject(chart, "dump", { apiVersion: "batch/v1", kind: "Job", metadata: { name }, spec }), "backup");
     return {};
   },

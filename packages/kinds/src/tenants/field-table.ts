@@ -77,11 +77,18 @@ export function limitsOf(schema: JsonObject): readonly string[] {
     isIntOrString && describeRange({ ...schema, type: "string" }, undefined)?.text,
     schema.multipleOf !== undefined && `A multiple of ${formatJson(schema.multipleOf)}.`,
     schema.type === "string" && schema.format !== undefined && `Has the format ${code(textAt(schema, "format"))}.`,
-    schema.pattern !== undefined && `Matches ${code(textAt(schema, "pattern"))}.`,
+    schema.pattern !== undefined && describePattern(schema),
     schema["x-kubernetes-list-type"] === "set" && "No item appears twice.",
     ...objectsAt(schema, "allOf").flatMap(limitsOf),
     ...objectsAt(schema, "x-kubernetes-validations").map(describeRule),
   ].filter((sentence) => typeof sentence === "string");
+}
+
+/** Zod spells out a format, such as that of dates, in a pattern of hundreds of characters. */
+function describePattern(schema: JsonObject): string {
+  const pattern = textAt(schema, "pattern");
+  const isSpelledOut = schema.format !== undefined && pattern.length > 80;
+  return isSpelledOut ? "The CRD has its exact pattern." : `Matches ${code(pattern)}.`;
 }
 
 function describeRule(rule: JsonObject): string {

@@ -33,6 +33,13 @@ function writtenActions(code: string): OfferedActions {
     Identifier({ name }) {
       if (name === action) uses += 1;
     },
+    // A member of this name, as in a Job's failure policy, is no use either.
+    Property({ key, computed }) {
+      if (!computed && key.type === "Identifier" && key.name === action) uses -= 1;
+    },
+    MemberExpression({ property, computed }) {
+      if (!computed && property.type === "Identifier" && property.name === action) uses -= 1;
+    },
     CallExpression({ callee, arguments: [, name] }) {
       if (callee.type !== "Identifier" || callee.name !== action || name === undefined) return;
       const [, literal] = /^["'`]([a-z0-9-]+)["'`]$/.exec(code.slice(name.start, name.end)) ?? [];
