@@ -71,6 +71,14 @@ test("check says why a JSON Schema or a malformed KindDefinition defines nothing
   expect(await run("check typo.yaml --schemas half.yaml")).toContain("skipped this KindDefinition, because it needs");
 });
 
+test("check does not pass an object whose schema it cannot read", async () => {
+  const crd = filesIn("schemas")["crds/shops.acme.example.yaml"] ?? "";
+  folder.write("edited.yaml", crd.replaceAll("maximum: 20", 'maximum: "20"'));
+  expect(await run("check --strict typo.yaml --schemas edited.yaml")).toMatch(
+    /^1 .*no Shop .* was validated.*maximum: .*must be a number/s,
+  );
+});
+
 test("--check shows what a run would change, and a run removes only its own files", async () => {
   folder.write("out/acme.example/notes.md", "mine");
   await run("kinds schemas -o out kinds", shop);

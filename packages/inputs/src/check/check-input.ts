@@ -143,6 +143,10 @@ async function check(
   const misspelled = new Set(found.filter(({ code }) => code === "UNKNOWN_KIND").map(({ index }) => index));
   const unvalidated = describeUnvalidated(custom.filter(({ index }) => !misspelled.has(index)));
   if (unvalidated !== undefined) warn(unvalidated.replace("Add one to crds/", "Add one to the input"));
+  if (sources.length > 0) {
+    const { describeUnreadableSchemas } = await import("./unreadable-schemas.ts");
+    for (const message of describeUnreadableSchemas(custom)) warn(message);
+  }
   if (objects.length + unreadable.length === 0) warn("the input has no objects");
 
   const places = new Places(compiled, texts, host.cwd);
