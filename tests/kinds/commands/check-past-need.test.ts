@@ -164,3 +164,10 @@ test.for([
 ])("check is right about $what", async ({ body, says }) => {
   expect(await project(body, "z.object({ host: z.string().optional() })").check()).toMatch(says);
 });
+
+test.for([
+  String.raw`z.object({ mail: z.email(), id: z.uuid(), net: z.cidrv4(), role: z.string().regex(/^arn:aws:iam::\d{12}:role\/.+$/).optional() })`,
+  `z.object({ role: z.string() }).meta({ example: { role: "rare" }, "x-kubernetes-validations": [{ rule: "self.role == 'rare'" }] })`,
+])("check makes up a spec for %s", async (spec) => {
+  expect(await project("if (spec.role) pod({ envFrm: [] });", spec).check()).toMatch(/^1 warning: .*envFrm/);
+});

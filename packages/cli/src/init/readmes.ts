@@ -1,6 +1,6 @@
 /** The READMEs of new projects. That of the platform is among the example's files. */
 
-const closing = `\`imports/\` has generated classes for Kubernetes' own kinds. \`slipway import\` adds those of an operator's CRDs.
+const closing = `\`imports/\` has generated classes for Kubernetes' own kinds. \`slipway import crds.yaml\` adds those of an operator's CRDs.
 
 The manual is in \`node_modules/slipway/docs\`.
 `;
@@ -29,6 +29,7 @@ export const kindReadme: string = `# A Slipway kind
 | \`npm test\` | Runs \`web-app.test.mjs\`. |
 | \`node_modules/.bin/slipway dev\` | Serves the kind to kubectl without a cluster, and reloads it on save. |
 | \`npm run synth\` | Writes the objects that publish the kind to \`dist/\`. |
+| \`node_modules/.bin/slipway kinds schemas\` | Writes what tenants need for their editor and their CI to \`schemas/\`. |
 
 Once a kind requires a config, add \`--config FILE\` to the scripts in \`package.json\`.
 

@@ -42,8 +42,9 @@ export function remedyForStop(kind: string, stop: Omit<RenderStop, "place" | "ne
     ...(absentKinds.length > 0 ? [`for ${absentKinds.join(" and ")}`] : []),
     ...(emptyReads.length > 0 ? [`for ${kind} whose objects answer ${emptyReads.join(" and ")}`] : []),
   ];
-  if (wanted.length === 0) return "To go on, have a stand-in (defineStandIn) beside the kind return that value.";
+  if (wanted.length === 0)
+    return "To go on, have a stand-in (defineStandIn of slipway/testing) beside the kind return that value.";
   const ofNested =
     absentKinds.length > 0 ? " A nested kind of your own needs none if check is given both modules." : "";
-  return `To go on, put a stand-in (defineStandIn) beside the kind: one ${wanted.join(", or one ")}.${ofNested}`;
+  return `To go on, put a stand-in (defineStandIn of slipway/testing) beside the kind: one ${wanted.join(", or one ")}.${ofNested}`;
 }

@@ -2,6 +2,7 @@
 import { readRules } from "@slipway/cel";
 import { isJsonArray, isJsonObject, type JsonObject, type JsonValue, jsonEquals, objectAt } from "@slipway/objects";
 import { applyDefaults, parseStructuralSchema, validate } from "@slipway/objects/schema";
+import { exampleOf } from "./example-value.ts";
 import { sampleSpec, sampleTexts } from "./sample-spec.ts";
 
 type Steps = readonly (string | number)[];
@@ -49,12 +50,13 @@ export class SpecSamples {
   /** Two specs with as many fields as go together, and one with as few as possible. None is invalid, so there may be fewer. */
   specs(): readonly JsonObject[] {
     const specs = [0, 1, -1].flatMap((variant) => {
-      const least = sampleSpec(this.#schema, variant, { isValid: true, hasOptional: false }).spec;
-      const most = sampleSpec(this.#schema, variant, { isValid: true }).spec;
+      const least = this.#sample(variant, false);
+      const most = this.#sample(variant, variant >= 0);
       if (this.#accepts(most)) return [most];
       const grown = this.#grow(least, most, []);
       return this.#accepts(grown) ? [grown] : [];
     });
+    if (specs.length === 0) return [objectAt(exampleOf(this.#schema))].filter((spec) => this.#accepts(spec));
     return specs.filter((spec, index) => specs.findIndex((other) => jsonEquals(spec, other)) === index);
   }
 
@@ -97,6 +99,17 @@ export class SpecSamples {
       const next = withAt(copy, steps, value);
       return this.#accepts(next, spec) ? next : copy;
     }, spec);
+  }
+
+  /** A sample in which a text that its field refuses, as that of an ARN would, is replaced by an example. */
+  #sample(variant: number, hasOptional: boolean): JsonObject {
+    const { spec } = sampleSpec(this.#schema, variant, { isValid: true, hasOptional });
+    if (this.#accepts(spec)) return spec;
+    const isRefused = ({ node, value }: SpecValue): boolean =>
+      typeof value === "string" && !specCheckOf({ type: "object", properties: { value: node } })({ value });
+    return specValuesIn(this.#schema, spec)
+      .filter(isRefused)
+      .reduce((copy, { steps, node }) => withAt(copy, steps, exampleOf(node)), spec);
   }
 
   /** Adds the fields that `most` has at `steps`, as far as the spec stays valid. */

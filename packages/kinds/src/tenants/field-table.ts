@@ -1,6 +1,6 @@
 import { formatJson, isJsonObject, type JsonObject, listAt, objectAt, objectsAt, textAt } from "@slipway/objects";
 import { describeRange } from "@slipway/objects/facts";
-import { requiredFieldsOf } from "./json-schema.ts";
+import { requiredFieldsOf } from "../schema/example-value.ts";
 import { code, plainText, table } from "./markdown.ts";
 
 export interface Field {

@@ -16,10 +16,11 @@ import {
   withValueAt,
 } from "@slipway/objects";
 import { instancesServedBy } from "../definition/instance-crd.ts";
+import { requiredFieldsOf } from "../schema/example-value.ts";
 import { keywordsTo, parsePath } from "../schema/field-paths.ts";
+import { portablePattern } from "../schema/patterns.ts";
 import { readSpecNames } from "../schema/served-schema.ts";
 import { metadataSchema } from "./metadata-schema.ts";
-import { portablePattern } from "./patterns.ts";
 
 const sharedKeywords: ReadonlySet<string> = new Set([
   "description",
@@ -114,11 +115,6 @@ function convertMembers(node: JsonObject): JsonObject {
     ...(isClosed && { additionalProperties: false }),
     ...(isJsonObject(node.additionalProperties) && { additionalProperties: convert(node.additionalProperties) }),
   };
-}
-
-/** The fields that a tenant has to write. The server fills in defaults before it looks for required fields. */
-export function requiredFieldsOf(node: JsonObject): readonly string[] {
-  return textsAt(node, "required").filter((name) => memberAt(node, "properties", name, "default") === undefined);
 }
 
 function orNull(schema: JsonObject): JsonObject {

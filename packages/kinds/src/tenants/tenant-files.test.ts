@@ -1,9 +1,9 @@
 import { type JsonObject, objectAt } from "@slipway/objects";
 import { expect, test } from "vitest";
 import { instanceCrd } from "../definition/instance-crd.ts";
+import { portablePattern } from "../schema/patterns.ts";
 import { code, plainText } from "./markdown.ts";
 import { unknownActions } from "./offered-kind.ts";
-import { portablePattern } from "./patterns.ts";
 import { tenantFiles } from "./tenant-files.ts";
 
 const text = { type: "string" };

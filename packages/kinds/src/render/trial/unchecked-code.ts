@@ -37,7 +37,7 @@ export function describeFailure({ kind }: KindSpec, order: TrialResult | undefin
   const giveDefaults = "To go on, give the spec's fields defaults that work.";
   if (order?.failure === undefined)
     return {
-      message: `${kind} is not checked, because its schema accepts no made-up spec. ${giveDefaults}`,
+      message: `${kind} is not checked, because its schema accepts no made-up spec. To go on, give the schema of the spec a valid example, with .meta({ example: { … } }) in zod.`,
       lacks: "input",
     };
   const [, place, cause = order.failure] = /^(\S+:\d+:\d+): (.*)/s.exec(order.failure) ?? [];
