@@ -25,6 +25,8 @@ export class FaultyController {
   readonly writes: string[] = [];
   /** By kind, the time until which its watches deliver nothing. */
   readonly lagsUntil = new Map<string, number>();
+  /** By kind, how much longer its requests take. */
+  readonly latenciesMs = new Map<string, number>();
   death: Death | undefined;
   startedMs = 0;
   /** Until then, every request gets a 503. */
@@ -131,7 +133,7 @@ export class FaultyController {
     const request = (verb: Exclude<keyof KubeClient, "as" | "watch" | "follow" | "kinds">) =>
       // biome-ignore lint/suspicious/noExplicitAny: an object, a reference or a kind
       (async (target: any, ...rest: any[]) => {
-        await sleep(1 + this.#random.below(8));
+        await sleep(1 + this.#random.below(8) + (this.latenciesMs.get(target.kind) ?? 0));
         assertReachable();
         const isWrite = !/^(get|list)/.test(verb) && !rest.at(-1)?.dryRun;
         const death = isWrite ? this.#dieIfDue() : undefined;

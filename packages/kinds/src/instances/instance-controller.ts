@@ -86,6 +86,7 @@ export class InstanceController implements AsyncDisposable {
   #due: ReadonlyMap<string, string> | undefined;
   #requests: ReadonlyMap<string, VerificationRequest> | undefined;
   #findWatched: FindWatchedVerifications | undefined;
+  #latestOfRequests = "";
   /** A fingerprint of the settings whose change concerns every instance. */
   #settings = "";
   /** The number of passes that are working on children. */
@@ -217,12 +218,17 @@ export class InstanceController implements AsyncDisposable {
       if (before === undefined || before.get(key) !== due.get(key)) this.#queue.addRoutine(key);
   }
 
-  /** Has the instances run these verifications, and end those that releases have asked for earlier. */
+  /**
+   * Has the instances run these verifications, and end those that releases have asked for earlier.
+   * @param latest the revision that the release has seen. {@link update} brings it only once the definition's status is stored.
+   */
   requestVerifications(
     requests: ReadonlyMap<string, VerificationRequest>,
+    latest: string,
     findWatched: FindWatchedVerifications,
   ): void {
     this.#findWatched = findWatched;
+    this.#latestOfRequests = latest;
     const before = this.#requests;
     this.#requests = requests;
     for (const key of new Set([...(before?.keys() ?? []), ...requests.keys()]))
@@ -332,6 +338,9 @@ export class InstanceController implements AsyncDisposable {
       conditionOf(instance, "Ready")?.observedGeneration !== generation;
     const startMs = this.#options.host.now().getTime();
     const parent = { ...memory.marks, object: instance };
+    const request = this.#requests?.get(key);
+    // A new verification would be looked for in the earlier revision, and fail.
+    const isEarly = latest !== this.#latestOfRequests && request?.subject.target?.includes(this.#latestOfRequests);
     return {
       instance,
       parent,
@@ -343,7 +352,7 @@ export class InstanceController implements AsyncDisposable {
       treeOf: () => trees?.noteOf(key),
       due: this.#due && (this.#due.get(key) ?? ""),
       verifying: this.#requests && {
-        request: this.#requests.get(key),
+        request: isEarly ? undefined : request,
         latest: revisions.get(latest),
         findWatched: () => this.#findWatched?.(key),
       },

@@ -16,6 +16,8 @@ export interface Code {
   readonly flaw?: "crashes" | "misleads" | "whispers" | "throws" | "errs" | "hangs";
   /** The image of its verification, if it has one. */
   readonly verifier?: string;
+  /** The name of that verification. @default verify.request */
+  readonly verification?: string;
   /** Whether instances with `spec.note` get a variable with which they crash. */
   readonly breaksNoted?: boolean;
   /** A Shop crashes unless it knows the protocol of its Stores. With -1, it loses its verification. */
@@ -75,6 +77,7 @@ export const renderer: Renderer = {
       protocol = 0,
       addsStore,
       verifier,
+      verification: verificationName = "verify.request",
       breaksNoted,
     } = config as unknown as Code & { kind: KindName }; // definitionOf has written it
     if (flaw === "throws") return { outcome: "failed", message: "no" };
@@ -143,7 +146,7 @@ export const renderer: Renderer = {
     const verification = child({
       apiVersion: "batch/v1",
       kind: "Job",
-      metadata: { name: `${name}-verify`, annotations: { "slipway/action": "verify.request" } },
+      metadata: { name: `${name}-verify`, annotations: { "slipway/action": verificationName } },
       spec: { template: { spec: { ...job, containers: [{ name: "main", image: verifier ?? "" }] } } },
     });
     return {

@@ -2,9 +2,9 @@
 
 import { conditionOf } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { expect, onTestFailed, test } from "vitest";
+import { expect, onTestFailed, test, vi } from "vitest";
 import type { Live } from "../../support/live.ts";
-import { brokenImage, refusedImage } from "./kinds.ts";
+import { brokenImage, refusedImage, renderer } from "./kinds.ts";
 import { Platform } from "./platform.ts";
 
 const trees = ["bank/a", "bank/b", "lab/c"];
@@ -83,6 +83,29 @@ test("a verification that another member's change makes vanish has failed", asyn
   expect(platform.says("Store")).toContain("fails now: the render no longer has it");
   expect(await after(platform, platform.publish({ Shop: 1 }))).toBe("101 101 101");
 });
+
+test.for([false, true])(
+  "a verification can get another name, also if a write cuts the check short: %s",
+  async (isCut) => {
+    await using platform = await start();
+    const { client } = platform.cluster;
+    const definition = refOf(platform.all("KindDefinition").find(({ spec }) => spec.kind === "Shop") as Live);
+    const [render, sleep] = [renderer.render, (ms: number) => new Promise((done) => setTimeout(done, ms))]; // in simulated time
+    let writesLeft = Number(isCut);
+    using _renders = vi.spyOn(renderer, "render").mockImplementation(async (revision, code, input) => {
+      if (code.config?.verification && writesLeft-- > 0) {
+        await client.patch(definition, [{ op: "add", path: "/metadata/labels", value: { seen: "yes" } }]);
+        await sleep(1_000);
+      }
+      return render(revision, code, input);
+    });
+    platform.controller.latenciesMs.set("KindDefinition", 500);
+    await after(platform, platform.publish({ Shop: { ...verified, release: 1, verification: "verify.page" } }));
+    expect(platform.says("Shop")).toMatch(/^Ready: 3 of 3/);
+    const runs = platform.all("Shop").flatMap(({ status }) => status.reconciled.actions.runs);
+    expect(new Set(runs.map(({ action, state }) => `${action} ${state}`))).toEqual(new Set(["verify.page Succeeded"]));
+  },
+);
 
 test("an undo ends a run, and a resumed release is measured anew", async () => {
   await using platform = await start();
@@ -225,7 +248,7 @@ test.for([
   { change: "adds it", from: { release: 0 }, release: 0, moved: 0 },
 ])("a release whose verification cannot start reaches $moved trees if it $change", async ({ from, release, moved }) => {
   await using platform = await start({}, trees, from);
-  await platform.publish({ Shop: { release, verifier: refusedImage } }, 120_000);
+  await platform.publish({ Shop: { release, verifier: refusedImage, renderer } }, 120_000);
   expect(platform.says("Shop")).toMatch(new RegExp(`pods are forbidden.*\\(${moved} of 3`));
   expect(await after(platform, platform.publish({ Shop: { ...verified, release: 2 } }))).toBe("002 002 002");
 });
@@ -238,7 +261,7 @@ test("another tree's pass does not clear a release that keeps a verification fro
 });
 
 test("a release that mends a verification does not wait for the form that cannot start", async () => {
-  await using platform = await start({}, trees, { ...verified, ...{ verifier: refusedImage } });
+  await using platform = await start({}, trees, { ...verified, ...{ verifier: refusedImage, renderer } });
   expect(await after(platform, platform.publish({ Shop: { ...verified, release: 1 } }))).toBe("001 001 001");
 });
 

@@ -61,28 +61,33 @@ interface Checked extends Pick<KindFacts, "check"> {
 export class ReleaseRunner {
   readonly #namespaces: NamespaceCache;
   readonly #arrivals: RevisionArrivals;
+  readonly #wake: (name: string) => void;
   /** By definition, the instances that its release waits for. */
   readonly #awaited = new Map<string, AwaitedInstances>();
 
   /** Takes `wake`, which is called with the name of a definition that needs a step. */
   constructor(namespaces: NamespaceCache, signal: AbortSignal, wake: (name: string) => void) {
     this.#namespaces = namespaces;
+    this.#wake = wake;
     this.#arrivals = new RevisionArrivals(signal, wake);
   }
 
   /** Takes the next step for each kind that is not refused. The caller stores the statuses in this order; only then do instances move. */
   async step(context: StepContext): Promise<ReadonlyMap<string, ReleaseStepResult>> {
-    let all = this.#schedule(context, new Map());
-    const waiting = this.#awaitCaches(all, context);
-    if (waiting === undefined) all = await this.#check(all, context);
+    const first = this.#schedule(context, new Map());
+    const waiting = this.#awaitCaches(first, context);
+    const all = waiting === undefined ? await this.#check(first, context) : first;
+    // A check that was cut short has not told which verifications the new code drops, and one that ran now would be missed after the move.
+    const isCutShort = all !== first && context.isObsolete();
     for (const scheduled of context.unread === undefined ? all : []) {
       const awaited = new AwaitedInstances(scheduled);
       for (const kind of scheduled.release.kinds) {
         this.#awaited.set(kind.name, awaited);
         const { controller } = participantOf(kind, context).rollouts;
         controller.showTrees(treeViewOf(kind, scheduled));
-        if (waiting === undefined)
-          controller.requestVerifications(verificationRequestsFor(kind, all), (key) =>
+        if (isCutShort) this.#wake(kind.name);
+        else if (waiting === undefined)
+          controller.requestVerifications(verificationRequestsFor(kind, all), kind.latest, (key) =>
             findWatchedVerifications(kind, key, all),
           );
       }
