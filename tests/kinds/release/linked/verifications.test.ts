@@ -248,7 +248,7 @@ test.for([
   { change: "adds it", from: { release: 0 }, release: 0, moved: 0 },
 ])("a release whose verification cannot start reaches $moved trees if it $change", async ({ from, release, moved }) => {
   await using platform = await start({}, trees, from);
-  await platform.publish({ Shop: { release, verifier: refusedImage, renderer } }, 120_000);
+  await platform.publish({ Shop: { release, verifier: refusedImage } }, 120_000);
   expect(platform.says("Shop")).toMatch(new RegExp(`pods are forbidden.*\\(${moved} of 3`));
   expect(await after(platform, platform.publish({ Shop: { ...verified, release: 2 } }))).toBe("002 002 002");
 });
