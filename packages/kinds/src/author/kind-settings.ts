@@ -27,7 +27,7 @@ interface ReadinessExpressions {
 }
 
 /** A class, or a name as kubectl takes it. Any class compiles, because the build can say what to write for one that has no plural. */
-export type Resource = string | (abstract new (...args: never) => object);
+type Resource = string | (abstract new (...args: never) => object);
 
 /** Lets a namespaced kind read or create the objects of a cluster-scoped resource. */
 type ClusterEntry = {
