@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { afterAll } from "vitest";
 
@@ -38,9 +38,10 @@ ${members}
   const numbered = new Map<string, string>();
   const numberedKind = (prefix: string, members: string, head = ""): string => {
     const key = JSON.stringify([prefix, members, head]);
-    const file = numbered.get(key) ?? kind(`${prefix}-${numbered.size}.ts`, members, head);
-    numbered.set(key, file);
-    return file;
+    const name = numbered.get(key) ?? `${prefix}-${numbered.size}.ts`;
+    numbered.set(key, name);
+    // A folder that several test files share is removed after the first of them.
+    return existsSync(join(path, name)) ? join(path, name) : kind(name, members, head);
   };
   return { path, write, kind, numberedKind };
 }
