@@ -3,6 +3,7 @@
 import { conditionOf } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { expect, onTestFailed, test, vi } from "vitest";
+import { sleep } from "../../simulation/time.ts";
 import type { Live } from "../../support/live.ts";
 import { brokenImage, refusedImage, renderer } from "./kinds.ts";
 import { Platform } from "./platform.ts";
@@ -90,12 +91,12 @@ test.for([false, true])(
     await using platform = await start();
     const { client } = platform.cluster;
     const definition = refOf(platform.all("KindDefinition").find(({ spec }) => spec.kind === "Shop") as Live);
-    const [render, sleep] = [renderer.render, (ms: number) => new Promise((done) => setTimeout(done, ms))]; // in simulated time
+    const { render } = renderer;
     let writesLeft = Number(isCut);
     using _renders = vi.spyOn(renderer, "render").mockImplementation(async (revision, code, input) => {
       if (code.config?.verification && writesLeft-- > 0) {
         await client.patch(definition, [{ op: "add", path: "/metadata/labels", value: { seen: "yes" } }]);
-        await sleep(1_000);
+        await sleep(1_000); // in simulated time
       }
       return render(revision, code, input);
     });
