@@ -15,6 +15,7 @@ export type ProgramName =
   | "go-operator"
   | "helm"
   | "helm-controller"
+  | "kro"
   | "kube-apiserver"
   | "kube-controller-manager"
   | "kubeconform"
@@ -100,6 +101,12 @@ const recipes: Readonly<Record<ProgramName, Recipe>> = {
   velero: velero("velero", "cmd/velero"),
   "velero-restore-helper": velero("velero", "cmd/velero-restore-helper"),
   "velero-plugin-for-aws": velero("velero-plugin-for-aws", "velero-plugin-for-aws"),
+  kro: {
+    folder: "kro",
+    module: "github.com/kubernetes-sigs/kro",
+    package: "github.com/kubernetes-sigs/kro/cmd/controller",
+    isExtra: true,
+  },
   kubeconform: {
     folder: "kubeconform",
     module: "github.com/yannh/kubeconform",
