@@ -171,6 +171,7 @@ async function buildImage(name: string, copy: string, dockerfile: string) {
   // The stages share one folder here, so nothing has to be copied between them.
   for (const [, instruction, text = ""] of nodeStages
     .join("")
+    .replace(/--mount=\S+ \\\n +/g, "")
     .matchAll(/^(WORKDIR|COPY|RUN) (?!--from|\["helm")(.*)$/gm)) {
     if (instruction === "WORKDIR") cwd = await user.folder(join(name, text));
     else await user.run(instruction === "RUN" ? inImage(text) : copy, cwd);

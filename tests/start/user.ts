@@ -45,26 +45,30 @@ export class User {
   }
 
   /** Runs shell commands until one fails, and returns what they printed. */
-  async attempt(script: string, cwd: string): Promise<{ readonly code: number | null; readonly output: string }> {
+  async attempt(
+    script: string,
+    cwd: string,
+    limitMs: number = COMMAND_LIMIT_MS,
+  ): Promise<{ readonly code: number | null; readonly output: string }> {
     const child = this.#spawn(script, cwd);
     let output = "";
     child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
       output += chunk;
     });
-    const signal = AbortSignal.timeout(COMMAND_LIMIT_MS);
+    const signal = AbortSignal.timeout(limitMs);
     try {
       const [code] = await once(child, "close", { signal });
       return { code, output };
     } catch (error) {
       if (!signal.aborted || child.pid === undefined) throw error;
       process.kill(-child.pid, "SIGKILL");
-      throw new Error(`${script} has not ended after ${COMMAND_LIMIT_MS / 1000} s:\n${output}`, { cause: error });
+      throw new Error(`${script} has not ended after ${limitMs / 1000} s:\n${output}`, { cause: error });
     }
   }
 
   /** As {@link attempt}, for commands that must succeed. */
-  async run(script: string, cwd: string): Promise<string> {
-    const { code, output } = await this.attempt(script, cwd);
+  async run(script: string, cwd: string, limitMs?: number): Promise<string> {
+    const { code, output } = await this.attempt(script, cwd, limitMs);
     expect(code, `${script}\n${output}`).toBe(0);
     return output;
   }
