@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { hostWithTimers, runSimulatedNode } from "@slipway/apiserver/controllers";
@@ -125,15 +125,9 @@ export class Production {
       });
   }
 
-  /** Resolves to the environment of a terminal that has only this account's token. */
-  async loginAs(account: string): Promise<Record<string, string>> {
-    const token = (await this.cluster.run(["create", "token", account, "--duration=2h"])).trim();
-    const config = JSON.parse(await this.cluster.run(["config", "view", "--flatten", "--minify", "-o=json"]));
-    const KUBECONFIG = join(this.#home, account);
-    await writeFile(
-      KUBECONFIG,
-      JSON.stringify({ ...config, users: [{ name: config.users[0].name, user: { token } }] }),
-    );
-    return { KUBECONFIG };
+  /** Writes the guide's kubeconfig for pull requests, and resolves to the environment of a terminal that has only that. */
+  async logInForPullRequests(): Promise<Record<string, string>> {
+    await this.repository.follow("~/pull-requests.kubeconfig");
+    return { KUBECONFIG: join(this.#home, "pull-requests.kubeconfig") };
   }
 }

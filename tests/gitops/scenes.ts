@@ -159,9 +159,9 @@ export function gitOpsScenes(tool: Tool): void {
   test("a pull request is checked by an account that writes nothing and reads no Secrets", { timeout }, async () => {
     repository.copy("ci/check.sh");
     repository.copy("ci/role.yaml");
-    await repository.follow("ci/role.yaml");
+    await repository.follow("create clusterrolebinding pull-requests");
     await repository.run(push);
-    inCi = await production.loginAs("pull-requests");
+    inCi = await production.logInForPullRequests();
     expect(await repository.refused("kubectl get secrets -n shop", inCi)).toContain("Forbidden");
     expect(await repository.run("sh ci/check.sh", inCi)).toContain("would change nothing");
 
@@ -174,6 +174,19 @@ export function gitOpsScenes(tool: Tool): void {
     repository.edit(fileOf("staff"), "replicas: 1", "replicas: 100");
     expect(await repository.refused("sh ci/check.sh", inCi)).toContain("spec.replicas");
     await repository.run(`git checkout ${fileOf("staff")}`);
+  });
+
+  test("the login of pull requests is one token, which lasts until it is revoked", { timeout }, async () => {
+    const { users } = JSON.parse(await repository.run("kubectl config view --raw -o json", inCi));
+    expect(users).toEqual([{ name: "pull-requests", user: { token: expect.any(String) } }]);
+    const claims = JSON.parse(Buffer.from(users[0].user.token.split(".")[1], "base64url").toString());
+    expect(claims).not.toHaveProperty("exp");
+    expect(await repository.refused("kubectl create token pull-requests -n default", inCi)).toContain("forbidden");
+
+    await repository.follow("delete secret pull-requests");
+    await expect.poll(() => repository.refused("kubectl get namespaces", inCi), patience).toContain("Unauthorized");
+    inCi = await production.logInForPullRequests();
+    expect(await repository.run("kubectl auth whoami", inCi)).toContain("serviceaccount:default:pull-requests");
   });
 
   test("a tenant's commit arrives during a rollout, and so does a revert", { timeout }, async () => {
