@@ -104,6 +104,7 @@ const setUps = {
     await building("cloudnative-pg", "plugin-barman-cloud")(signal);
     await ensureCloudNativePgImages(signal);
   }),
+  "kube-router": building("kube-router"),
   velero: building(...veleroPrograms),
   "kustomize-controller": buildingOperator("kustomize-controller"),
   "argo-cd": providingNothing((signal) => Promise.all([buildingOperator("argo-cd")(signal), ensureRedis(signal)])),

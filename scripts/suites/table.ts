@@ -403,7 +403,7 @@ const slow: readonly Row[] = [
         minutes: 12,
         files: pods("platform-guide", "starter"),
         ...onPods,
-        needs: [...onPods.needs, "chromium"],
+        needs: [...onPods.needs, "chromium", "kube-router"],
       },
       { name: "first-hour", minutes: 5, files: pods("first-hour"), ...onPods },
       { name: "tutorial-pods", minutes: 14, files: pods("tutorial"), ...onPods },

@@ -14,6 +14,7 @@ import { egressProxy } from "./egress.ts";
 import { TestbedError } from "./errors.ts";
 import { ensureTraefik } from "./node/ingress.ts";
 import { network } from "./node/network.ts";
+import { ensureKubeRouter } from "./node/network-policies.ts";
 import { ensureNodePrograms, type RealNode, startNode } from "./node/node.ts";
 import { ensurePrometheus } from "./node/prometheus.ts";
 import { type OidcOptions, oidcFlags } from "./oidc.ts";
@@ -33,6 +34,8 @@ export interface RealClusterOptions extends StartOptions {
   readonly ingress?: boolean | undefined;
   /** Also runs a Prometheus that scrapes Traefik. It needs `ingress`. @default false */
   readonly prometheus?: boolean | undefined;
+  /** With `pods`: enforces NetworkPolicies for the pods of the first node. @default false */
+  readonly networkPolicies?: boolean | undefined;
   /** Also runs Flux's source-controller and helm-controller, with their CustomResourceDefinitions. @default false */
   readonly flux?: boolean | undefined;
   /** An OpenID provider whose ID tokens kube-apiserver accepts. @default none */
@@ -114,6 +117,7 @@ async function ensureClusterPrograms({
   pods,
   ingress,
   prometheus,
+  networkPolicies,
   flux,
   data,
   signal,
@@ -131,6 +135,7 @@ async function ensureClusterPrograms({
   if (flux === true || data !== undefined) {
     throw new TestbedError("A cluster with pods runs no Flux and keeps no data. Leave out pods, or flux and data.");
   }
+  if (networkPolicies === true) await ensureKubeRouter(signal);
   return (await ensureNodePrograms(signal)) as ProgramPaths<ProgramName>;
 }
 

@@ -18,6 +18,7 @@ export type ProgramName =
   | "kro"
   | "kube-apiserver"
   | "kube-controller-manager"
+  | "kube-router"
   | "kubeconform"
   | "kubectl"
   | "kustomize-controller"
@@ -105,6 +106,13 @@ const recipes: Readonly<Record<ProgramName, Recipe>> = {
     folder: "kro",
     module: "github.com/kubernetes-sigs/kro",
     package: "github.com/kubernetes-sigs/kro/cmd/controller",
+    isExtra: true,
+  },
+  "kube-router": {
+    folder: "kube-router",
+    module: "github.com/cloudnativelabs/kube-router/v2",
+    package: "slipway.dev/testbed/kube-router",
+    sources: ["main.go"],
     isExtra: true,
   },
   kubeconform: {

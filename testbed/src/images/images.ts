@@ -64,7 +64,7 @@ export async function ensureWorkloadImages(signal?: AbortSignal): Promise<string
     const curl = [busybox, await programLayer(join(folder, "curl"), "curl", debian)];
     const postgres = (major: number) => ({
       Env: [PATH, `PG_MAJOR=${major}`, "PGDATA=/var/lib/postgresql/data"],
-      Cmd: ["start-postgres"],
+      Entrypoint: ["start-postgres"],
       StopSignal: "SIGINT",
     });
     return [

@@ -31,8 +31,9 @@ export async function busyboxLayer(layer: string, { root }: DebianTools): Promis
   return layer;
 }
 
-/** Understands the most common variables of the public image. Like that image, it takes back what `fsGroup` grants on the data. */
+/** Understands the arguments and the most common variables of the public image. Like that image, it takes back what `fsGroup` grants on the data. */
 const startPostgres = `#!/bin/sh -e
+case $1 in postgres) shift ;; -* | "") ;; *) exec "$@" ;; esac
 : "\${POSTGRES_PASSWORD:?}" "\${POSTGRES_USER:=postgres}" "\${POSTGRES_DB:=$POSTGRES_USER}"
 mkdir -p "$PGDATA"
 chmod 00700 "$PGDATA" || true

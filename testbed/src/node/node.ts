@@ -11,6 +11,7 @@ import { apiServerFlags, configureControlPlane, configureNode } from "./configur
 import { type FurtherNode, loadImages, startFurtherNode } from "./further-nodes.ts";
 import { ensureTraefik, ingressClass, ingressDomains, traefikArguments } from "./ingress.ts";
 import { network, placeNodes } from "./network.ts";
+import { ensureKubeRouter } from "./network-policies.ts";
 import { configurePrometheus, ensurePrometheus, prometheusAddress } from "./prometheus.ts";
 import { startSandbox } from "./sandbox.ts";
 import { assertMachineRunsPods, ensureDebianTools, ensureKubernetes } from "./tools.ts";
@@ -46,6 +47,7 @@ interface NodeOptions {
   readonly oidc?: OidcOptions | undefined;
   readonly ingress?: boolean | undefined;
   readonly prometheus?: boolean | undefined;
+  readonly networkPolicies?: boolean | undefined;
   readonly nodes?: number | undefined;
 }
 
@@ -55,7 +57,7 @@ export async function startNode(
   files: ClusterFiles,
   url: string,
   client: ApiClient,
-  { oidc, ingress = false, prometheus = false, nodes = 1 }: NodeOptions,
+  { oidc, ingress = false, prometheus = false, networkPolicies = false, nodes = 1 }: NodeOptions,
 ): Promise<RealNode> {
   const debian = await ensureDebianTools();
   const env = {
@@ -124,6 +126,10 @@ export async function startNode(
   await succeeds("kubelet", "kubectl", "wait", "--for=condition=Ready", ...places.map(({ name }) => `node/${name}`));
   await succeeds("kube-proxy", "socat", "/dev/null", `TCP4:${network.apiService}:443,connect-timeout=1`);
   await succeeds("coredns", "busybox", "nslookup", "-type=a", "kubernetes.default.svc.cluster.local");
+  if (networkPolicies) {
+    await sandbox.start("kube-router", await ensureKubeRouter(), "sh");
+    await succeeds("kube-router", "iptables", "--list-rules", "KUBE-ROUTER-FORWARD");
+  }
   if (ingress) {
     await sandbox.start("traefik", traefikArguments, await ensureTraefik());
     await succeeds("traefik", "socat", "/dev/null", `TCP4:${network.node}:80,connect-timeout=1`);
