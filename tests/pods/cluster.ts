@@ -26,10 +26,11 @@ export function openCluster(): Promise<PodCluster> {
 /** A new node of the testbed, with Slipway's image. */
 export async function openNode({
   ingress = false,
+  networkPolicies = false,
   nodes = 1 as 1 | 3,
 } = {}): Promise<RealCluster & { node: RealNode }> {
   const image = await ensureSlipwayImage();
-  const cluster = await startRealCluster({ pods: true, ingress, nodes });
+  const cluster = await startRealCluster({ pods: true, ingress, networkPolicies, nodes });
   await cluster.node.loadImages(image);
   return cluster;
 }

@@ -1,13 +1,14 @@
 import { chmodSync, readFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { images, type RealCluster, type RealNode } from "../../testbed/src/index.ts";
+import { images, type RealCluster, type RealNode, runProgram } from "../../testbed/src/index.ts";
 import { blocksOf, runBlock } from "../support/guide-blocks.ts";
 import { kindFolder } from "../support/kind-folder.ts";
 import { namedContext, openNode } from "./cluster.ts";
 
 const folder = kindFolder();
 const bin = resolve(import.meta.dirname, "../../packages/cli/dist/bin.js");
+const companyRules = join(import.meta.dirname, "company-rules.yaml");
 const slowly = { interval: 2_000, timeout: 300_000 };
 let cluster: RealCluster & { node: RealNode };
 
@@ -19,15 +20,29 @@ const sql = async (name: string, text: string) =>
 const patch = (object: string, change: object) =>
   kubectl("patch", object, "--type=merge", "-p", JSON.stringify(change));
 
+function apply(apiVersion: string, kind: string, name: string, spec: object) {
+  const input = JSON.stringify({ apiVersion, kind, metadata: { name, namespace: "shop" }, spec });
+  return cluster.run(["apply", "-f", "-"], { input });
+}
+
 async function order(name: string, spec: object = {}, condition = "Ready") {
-  const database = { apiVersion: "platform.example/v1", kind: "Database", metadata: { name, namespace: "shop" }, spec };
-  await cluster.run(["apply", "-f", "-"], { input: JSON.stringify(database) });
+  await apply("platform.example/v1", "Database", name, spec);
   await wait(condition, `database/${name}`);
 }
 
 async function remove(name: string) {
   await kubectl("delete", "--timeout=300s", `database/${name}`);
   await kubectl("wait", "--for=delete", "--timeout=300s", `pod/${name}-0`);
+}
+
+/** Starts a web server in a new namespace, and returns its address. */
+async function startOutsider(namespace: string) {
+  const there = (...args: string[]) => cluster.run([`--namespace=${namespace}`, ...args]);
+  await there("create", "namespace", namespace);
+  await there("wait", "--for=create", "serviceaccount/default");
+  await there("run", "outsider", `--image=${images.web}`);
+  await there("wait", "--for=condition=Ready", "--timeout=300s", "pod/outsider");
+  return there("get", "pod/outsider", "-ojsonpath={.status.podIP}");
 }
 
 /** Makes a dump, and returns the names of all. */
@@ -42,9 +57,9 @@ async function dump(name: string) {
 // The README uses fixed names, which it could not leave clean in somebody's own cluster.
 describe.skipIf(namedContext)("the project of init --platform", () => {
   afterAll(() => cluster?.[Symbol.asyncDispose]());
-  /** Follows the README from the cluster on. The testbed's images stand in for those that it builds and pulls. */
+  /** Follows the README from the cluster on, under a company's rules. The testbed's images stand in for those that it builds and pulls. */
   beforeAll(async () => {
-    cluster = await openNode();
+    cluster = await openNode({ ingress: true, networkPolicies: true });
     const slipway = folder.write("bin/slipway", `#!/bin/sh\nexec '${process.execPath}' '${bin}' "$@"\n`);
     chmodSync(slipway, 0o755);
     const path = [...[slipway, cluster.kubectl].map(dirname), process.env.PATH].join(delimiter);
@@ -55,8 +70,10 @@ describe.skipIf(namedContext)("the project of init --platform", () => {
     await run(
       `export KUBECONFIG='${cluster.kubeconfig}'; slipway init --platform; sed -i 's|image: .*|image: ${images.web}|' shop.yaml`,
     );
+    await run("sed -i 's/^# networkPolicies:/networkPolicies:/' environments/staging.yaml");
     for (const { text } of blocksOf(readFileSync(join(folder.path, "README.md"), "utf8")).slice(1)) {
-      await run(text.replace(/^docker .*/m, `IMAGE=${images.slipway}`));
+      const withRules = text.replace(/^kubectl create namespace shop$/m, `$& && kubectl apply -f '${companyRules}'`);
+      await run(withRules.replace(/^docker .*/m, `IMAGE=${images.slipway}`));
     }
   });
 
@@ -89,6 +106,10 @@ describe.skipIf(namedContext)("the project of init --platform", () => {
       "@busy.shop",
     );
     const write = `while :; do printf '%s\\n' 'insert into rows default values returning n \\watch 0.05' | psql -Atq ${url}; sleep 1; done`;
+    await apply("networking.k8s.io/v1", "NetworkPolicy", "writer", {
+      podSelector: { matchLabels: { "app.kubernetes.io/instance": "busy" } },
+      ingress: [{ from: [{ namespaceSelector: {}, podSelector: { matchLabels: { run: "writer" } } }] }],
+    });
     await cluster.run(["run", "writer", `--image=${images.web}`, "--", "sh", "-c", write]);
     await expect.poll(() => sql("busy", "select count(*) > 0 from rows"), slowly).toBe("t");
     await dump("busy");
@@ -139,6 +160,18 @@ describe.skipIf(namedContext)("the project of init --platform", () => {
     expect(await kubectl("logs", "job/found-restore")).toContain("with restore.file");
   });
 
+  test.concurrent("a server drops the settings that an earlier starter has stored, and keeps a tenant's", async ({
+    expect,
+  }) => {
+    await order("tuned");
+    await sql("tuned", "alter role all set tcp_keepalives_idle = 60; alter role all set work_mem = '8MB'");
+    await sql("tuned", "alter role all set client_connection_check_interval = 2000");
+    await kubectl("delete", "pod/tuned-0");
+    await expect.poll(() => sql("tuned", "select setconfig from pg_db_role_setting"), slowly).toBe("{work_mem=8MB}");
+    const check = "select setting, source from pg_settings where name = 'client_connection_check_interval'";
+    expect(await sql("tuned", check)).toBe("2000|command line");
+  });
+
   test.concurrent("on a full claim, older dumps make room, and the newest stays", async ({ expect }) => {
     await order("full");
     const volume = await kubectl("get", "pvc/full-dumps", "-ojsonpath={.spec.volumeName}");
@@ -153,6 +186,55 @@ describe.skipIf(namedContext)("the project of init --platform", () => {
     await kubectl("create", "job", "--from=cronjob/full", "too-large");
     await expect.poll(() => kubectl("logs", "job/too-large"), slowly).toContain("Raise dumps.gigabytes");
     expect((await cluster.node.run(["ls", path])).match(/\S+\.dump$/gm)).toEqual([third[1]]);
+  });
+
+  test("under a company's rules, a Site passes its verifications, and only the proxies reach it", async () => {
+    const securityContext = JSON.parse(
+      await kubectl("get", "deployment/shop", "-ojsonpath={.spec.template.spec.containers[0].securityContext}"),
+    );
+    const unlabelled = { containers: [{ name: "web", image: images.web, securityContext }] };
+    await expect(apply("v1", "Pod", "unlabelled", unlabelled)).rejects.toThrow("labels");
+    // kube-router confines a new pod only after a moment, so each Job first waits until a stranger is out of its reach.
+    const stranger = await startOutsider("strangers");
+    const confined = `while timeout 5 wget -qO- http://${stranger}:8080; do sleep 1; done`;
+    await apply("platform.example/v1", "Site", "whole", {
+      image: images.ledger,
+      restricted: true,
+      replicas: 1,
+      host: "whole.example.com",
+      verifyPath: "/cgi-bin/count",
+      cache: {},
+      migrate: ["sh", "-c", `${confined}; psql "$DATABASE_URL" -c "create table if not exists rows (id text)"`],
+      smokeTest: ["sh", "-c", `${confined}; wget -qO- "$URL/cgi-bin/write?smoke"`],
+    });
+    await startOutsider("traefik");
+    await wait("Ready", "site/whole");
+    const verify = [bin, "kinds", "run", "site/whole", "verify", "--namespace=shop"];
+    await runProgram(process.execPath, verify, { env: { KUBECONFIG: cluster.kubeconfig } });
+
+    const servers = ["whole.shop 80", "whole-db.shop 5432", "whole-cache.shop 11211"];
+    const script = 'for server; do if timeout 5 nc $server -e true; then echo "$server"; fi; done';
+    const reachedBy = async (namespace: string, pod: string) =>
+      (
+        await cluster.run([
+          "exec",
+          "-n",
+          namespace,
+          pod,
+          "--",
+          "sh",
+          "-c",
+          script,
+          "sh",
+          ...servers,
+          `${stranger} 8080`,
+        ])
+      )
+        .trim()
+        .split("\n");
+    expect(await reachedBy("shop", "deployment/whole")).toEqual(servers);
+    expect(await reachedBy("traefik", "outsider")).toEqual(["whole.shop 80", `${stranger} 8080`]);
+    expect(await reachedBy("strangers", "outsider")).toEqual([`${stranger} 8080`]);
   });
 
   test("a Site that is restored into another namespace, children first, writes to its own database", async () => {

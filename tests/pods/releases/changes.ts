@@ -1,6 +1,6 @@
 /** Changes to the starter platform, as plain data. The lists are model-labelled. docs/reference/workloads.md has the outcomes. */
 
-import { config, database, type Edit, inWebContainer, postgres, site, webApp } from "./edits.ts";
+import { config, database, type Edit, inWebContainer, postgres, serverSetting, site, webApp } from "./edits.ts";
 
 export interface Change {
   readonly title: string;
@@ -156,7 +156,7 @@ export const blindChanges: readonly Change[] = [
   {
     title: "PostgreSQL listens only on localhost",
     says: failedVerification,
-    edits: [[postgres, '    name: "postgres",\n', 'name: "postgres", command: ["postgres", "-h", "localhost"],']],
+    edits: [serverSetting("listen_addresses=localhost")],
   },
   {
     title: "The database's claim template is renamed",

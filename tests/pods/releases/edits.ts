@@ -7,3 +7,8 @@ export const [webApp, database, site] = ["kinds/web-app.ts", "kinds/database.ts"
 export const [postgres, config] = ["kinds/postgres/pods.ts", "environments/production.yaml"];
 
 export const inWebContainer = (field: string): Edit => [webApp, "lifecycle: {", `${field}, lifecycle: {`];
+export const serverSetting = (setting: string): Edit => [
+  postgres,
+  "const settings = [",
+  `const settings = ["${setting}",`,
+];

@@ -1,6 +1,6 @@
 /** The changes that go to five different Sites, with the starter's own timings and Prometheus. The lists are model-labelled. */
 import type { Change } from "./changes.ts";
-import { database, type Edit, inWebContainer, postgres, site, webApp } from "./edits.ts";
+import { config, database, type Edit, inWebContainer, serverSetting, site, webApp } from "./edits.ts";
 
 export interface TimedChange extends Change {
   /** How many of the four waves it is expected to reach, so that the longest rows can begin first. */
@@ -11,11 +11,6 @@ export interface TimedChange extends Change {
   readonly staysDown?: string;
 }
 
-const serverSetting = (setting: string): Edit => [
-  postgres,
-  '    name: "postgres",\n',
-  `name: "postgres", command: ["start-postgres", "-c", "${setting}"],`,
-];
 const renamedService: readonly Edit[] = [
   [webApp, '"service", {\n      metadata,', '"service", { metadata: { labels, name: name + "-web" },'],
   [webApp, "`, spec.env)", "-web`, spec.env)"],
@@ -46,8 +41,7 @@ export const harmfulChanges: readonly TimedChange[] = [
     title: "Statements may take only half a second",
     waves: 4,
     harms: 2,
-    staysDown: "the setting is stored in the data",
-    edits: [[postgres, "const settings = [", 'const settings = ["statement_timeout = 500", ']],
+    edits: [serverSetting("statement_timeout=500")],
   },
   {
     title: "Every Database runs PostgreSQL 17",
@@ -96,7 +90,7 @@ export const harmfulChanges: readonly TimedChange[] = [
     staysDown: "the way back gives its claim to an image of another repository",
     waves: 1,
     harms: 1,
-    edits: [[database, "image = `", "image = `mirror.invalid/"]],
+    edits: [[config, "# mirrors:", "mirrors: { docker.io: mirror.invalid } #"]],
   },
   {
     title: "A shell around the migration loses its quotes",

@@ -3,6 +3,6 @@ kind: Site
 metadata:
   name: shop
 spec:
-  image: nginxinc/nginx-unprivileged:1.29
+  image: docker.io/nginxinc/nginx-unprivileged:1.29
   migrate: [echo, There is nothing to migrate yet.]
   restricted: true

@@ -5,7 +5,9 @@ databaseMemory: 1Gi
 # clusterIssuer: letsencrypt
 # Some ingress controllers need annotations, such as AWS's for a Service without node ports.
 # ingressAnnotations: { alb.ingress.kubernetes.io/target-type: ip }
-# With a Gateway, each host gets an HTTPRoute instead of an Ingress, and the three settings above have no effect.
+# If a load balancer has the certificate, as with AWS's certificate-arn, say that hosts serve HTTPS.
+# ingressScheme: https
+# With a Gateway, each host gets an HTTPRoute instead of an Ingress, and the four settings above have no effect.
 # gateway: { name: public, namespace: gateways, sectionName: https, scheme: https }
 # Slipway knows only the hosts of instances. List the others, such as that of the dashboard, so that no tenant can take them.
 # reservedHosts: [dashboard.example.com]
@@ -22,6 +24,12 @@ databaseMemory: 1Gi
 # A dump runs on its server's node. With a PriorityClass above that of other pods, the server and its dumps get room on a full node.
 # Setting it restarts every Database.
 # databasePriorityClassName: databases
+
+# The platform's own images can come from mirrors. Setting one restarts the databases and caches that use it.
+# mirrors: { docker.io: registry.example.com/docker-hub, ghcr.io: registry.example.com/github }
+
+# If namespaces deny traffic by default, the kinds can render the NetworkPolicies that they need. Read README.md first.
+# networkPolicies: { proxies: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: traefik } } }] }
 
 # On OpenShift, leave the user ids of the platform's own pods to the cluster.
 # fixedUserIds: false

@@ -7,6 +7,12 @@ databaseMemory: 256Mi
 # The tag postgres:17 follows Debian's releases, and a new one can sort text differently, which breaks indexes. Pin one here.
 # postgresTagSuffix: -trixie
 
+# The platform's own images can come from mirrors. Setting one restarts the databases and caches that use it.
+# mirrors: { docker.io: registry.example.com/docker-hub, ghcr.io: registry.example.com/github }
+
+# If namespaces deny traffic by default, the kinds can render the NetworkPolicies that they need. Read README.md first.
+# networkPolicies: { proxies: [{ namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: traefik } } }] }
+
 # On OpenShift, leave the user ids of the platform's own pods to the cluster.
 # fixedUserIds: false
 

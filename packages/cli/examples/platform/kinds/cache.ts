@@ -6,10 +6,14 @@ import { StatefulSet } from "./imports/apps-v1.ts";
 import { Job } from "./imports/batch-v1.ts";
 import { Service } from "./imports/core-v1.ts";
 import { Memcached } from "./imports/memcached.ts";
+import { NetworkPolicy } from "./imports/networking-v1.ts";
+import { labelsOf } from "./lib/labels.ts";
+import { mirrors } from "./lib/mirrors.ts";
 import { nameOfAtMost } from "./lib/name.ts";
+import { allowTraffic, networkPolicies, openPort } from "./lib/network.ts";
 import { fixedUserIds, restricted } from "./lib/restricted.ts";
 import { cachePort, cacheSpec } from "./specs/cache.ts";
-import { storeJob } from "./verify/jobs.ts";
+import { curlOf, storeJob } from "./verify/jobs.ts";
 
 const memcacheUser = 11211;
 
@@ -22,13 +26,14 @@ export default defineKind({
   },
   name: nameOfAtMost(52),
   spec: cacheSpec,
-  config: z.object({ fixedUserIds }),
+  config: z.object({ fixedUserIds, mirrors, networkPolicies }),
   status: z.object({ address: z.string().optional() }),
   columns: { Megabytes: ".spec.megabytes", Address: ".status.address" },
-  creates: [Job, Service, StatefulSet],
+  creates: [Job, NetworkPolicy, Service, StatefulSet],
   rollout: { minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, spec: { megabytes }, config }) {
-    const memcached = new Memcached(chart, "memcached", { values: { replicas: 1, memory: megabytes } });
+    const values = { replicas: 1, memory: megabytes, registry: config.mirrors["docker.io"] };
+    const memcached = new Memcached(chart, "memcached", { values });
     // The chart has no values for these fields, so they are patched in.
     const container = "/spec/template/spec/containers/0";
     memcached
@@ -41,9 +46,12 @@ export default defineKind({
     // The chart's Secret names the namespace, which would lead a restored copy to the original's server.
     memcached.drop("Secret");
     const address = `${memcached.find("Service").name}:${cachePort}`;
-    verify(
-      new Job(chart, "store", { metadata: { name: `${name}-store` }, spec: storeJob(address, config.fixedUserIds) }),
-    );
+    const curl = curlOf(labelsOf("cache-client", name), config);
+    verify(new Job(chart, "store", { metadata: { name: `${name}-store` }, spec: storeJob(address, curl) }));
+    if (config.networkPolicies) {
+      allowTraffic(chart, labelsOf("memcached", name), { ingress: [openPort(cachePort)] });
+      allowTraffic(chart, curl.jobLabels);
+    }
     return { address };
   },
 });

@@ -4,13 +4,19 @@ import { action, defineKind, hook, need, readyWhen, verify } from "slipway/kinds
 import * as z from "zod";
 import { archiveName, backupStore, barman, isRecent, plugin, restorableTimes, storeSpec } from "./cluster/archive.ts";
 import { checkJob, closeJob, imageJob, moveJob } from "./cluster/jobs.ts";
+import { allowServerTraffic } from "./cluster/network.ts";
 import { serverSettings } from "./cluster/servers.ts";
 import { StatefulSet } from "./imports/apps-v1.ts";
 import { ObjectStore } from "./imports/barmancloud-cnpg-io-v1.ts";
 import { CronJob, Job } from "./imports/batch-v1.ts";
 import { PersistentVolumeClaim, Secret } from "./imports/core-v1.ts";
+import { NetworkPolicy } from "./imports/networking-v1.ts";
 import { Backup, Cluster, ScheduledBackup } from "./imports/postgresql-cnpg-io-v1.ts";
+import { keepNode } from "./lib/keep-node.ts";
+import { labelsOf } from "./lib/labels.ts";
+import { mirrors } from "./lib/mirrors.ts";
 import { nameOfAtMost } from "./lib/name.ts";
+import { allowTraffic, networkPolicies } from "./lib/network.ts";
 import { refuseOldClaims } from "./lib/same-data.ts";
 import { spreadConstraints } from "./lib/spread.ts";
 import { databaseClusterSpec } from "./specs/database-cluster.ts";
@@ -31,10 +37,12 @@ export default defineKind({
     backupStore: backupStore.optional(),
     clusterTagSuffix: z.string().default("-minimal-trixie"),
     icuLocale: z.string().min(1).optional(),
+    mirrors,
+    networkPolicies,
   }),
   status: z.object({ host: text, secret: text, archive: text, restorableFrom: text, restorableUntil: text }),
   columns: { Version: ".spec.version", Archive: ".status.archive", Restorable: ".status.restorableUntil" },
-  creates: [Backup, Cluster, CronJob, Job, ObjectStore, ScheduledBackup, Secret],
+  creates: [Backup, Cluster, CronJob, Job, NetworkPolicy, ObjectStore, ScheduledBackup, Secret],
   reads: [PersistentVolumeClaim, StatefulSet],
   holdsData: [Cluster],
   protectedBy: "spec.deletionProtection",
@@ -44,8 +52,13 @@ export default defineKind({
   render(chart, { name, namespace, uid, spec, config, secret, observed, lookup, list }) {
     const where = need(config.backupStore, setUp);
     const archive = archiveName({ name, uid, version: spec.version }, where);
-    const image = `ghcr.io/cloudnative-pg/postgresql:${spec.version}${config.clusterTagSuffix}`;
-    const [server, named] = [{ name, image }, (suffix: string) => ({ name: `${name}-${suffix}` })];
+    const image = `${config.mirrors["ghcr.io"]}/cloudnative-pg/postgresql:${spec.version}${config.clusterTagSuffix}`;
+    const server = { name, image, jobLabels: labelsOf("database-cluster-client", name) };
+    const named = (suffix: string) => ({ name: `${name}-${suffix}` });
+    if (config.networkPolicies) {
+      allowServerTraffic(chart, name, where.endpoint);
+      allowTraffic(chart, server.jobLabels);
+    }
 
     const password = secret(`password-${spec.passwordVersion}`);
     const DATABASE_URL = `postgres://app:${password}@${name}-rw:5432/app?sslmode=require`;
@@ -75,7 +88,7 @@ export default defineKind({
     const cluster = new Cluster(chart, "cluster", {
       metadata: { name, labels },
       spec: {
-        inheritedMetadata: { labels, annotations: scratchVolumes },
+        inheritedMetadata: { labels, annotations: { ...scratchVolumes, ...(spec.servers === 1 && keepNode) } },
         topologySpreadConstraints: spreadConstraints({
           matchLabels: { "cnpg.io/cluster": name, "cnpg.io/podRole": "instance" },
         }),

@@ -4,9 +4,14 @@ import * as z from "zod";
 import { StatefulSet } from "./imports/apps-v1.ts";
 import { CronJob, Job } from "./imports/batch-v1.ts";
 import { PersistentVolumeClaim, Secret, Service } from "./imports/core-v1.ts";
+import { NetworkPolicy } from "./imports/networking-v1.ts";
+import { keepNode } from "./lib/keep-node.ts";
+import { labelsOf } from "./lib/labels.ts";
+import { mirrors } from "./lib/mirrors.ts";
 import { nameOfAtMost } from "./lib/name.ts";
+import { allowTraffic, networkPolicies, openPort } from "./lib/network.ts";
 import { fixedUserIds } from "./lib/restricted.ts";
-import { dumpJob, labelsOf, lastDumpJob, restoreJob, serverPod } from "./postgres/pods.ts";
+import { dumpJob, lastDumpJob, restoreJob, serverLabels, serverPod } from "./postgres/pods.ts";
 import { databaseSpec } from "./specs/database.ts";
 import { loginJob } from "./verify/jobs.ts";
 
@@ -23,20 +28,23 @@ export default defineKind({
     databasePriorityClassName: z.string().optional(),
     postgresTagSuffix: z.string().default(""),
     fixedUserIds,
+    mirrors,
+    networkPolicies,
   }),
   status: z.object({ host: z.string(), secret: z.string(), dumps: z.string(), lastDump: z.string() }).partial(),
   columns: { Version: ".spec.version", Host: ".status.host", Dumped: ".status.lastDump" },
-  creates: [CronJob, Job, PersistentVolumeClaim, Secret, Service, StatefulSet],
+  creates: [CronJob, Job, NetworkPolicy, PersistentVolumeClaim, Secret, Service, StatefulSet],
   reads: [StatefulSet], // a restore runs beside the server whose dumps it reads
   credentials: ["credentials"],
-  // A return cannot see what a server has changed in its data, such as their format or a stored setting.
+  // A return cannot see what a server has changed in its data, such as their format.
   rollout: { minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, namespace, spec, config, secret, observed, lookup }) {
-    const labels = labelsOf(name);
+    const labels = serverLabels(name);
+    const jobLabels = labelsOf("database-client", name);
     const metadata = { name, labels };
     const user = config.fixedUserIds ? postgresUser : undefined;
-    const image = `postgres:${spec.version}${config.postgresTagSuffix}`;
-    const server = { name, user, image, priorityClassName: config.databasePriorityClassName };
+    const image = `${config.mirrors["docker.io"]}/library/postgres:${spec.version}${config.postgresTagSuffix}`;
+    const server = { name, jobLabels, user, image, priorityClassName: config.databasePriorityClassName };
     const dumps = { claimName: `${name}-dumps`, server: name };
     const disk = (size: number) => ({
       accessModes: ["ReadWriteOnce"],
@@ -57,12 +65,16 @@ export default defineKind({
         serviceName: name,
         selector: { matchLabels: labels },
         template: {
-          metadata: { labels, annotations: { "backup.velero.io/backup-volumes-excludes": "shm" } },
+          metadata: { labels, annotations: { ...keepNode, "backup.velero.io/backup-volumes-excludes": "shm" } },
           spec: serverPod(server, dumps, config.databaseMemory),
         },
         volumeClaimTemplates: [{ metadata: { name: "data" }, spec: disk(spec.gigabytes) }],
       },
     });
+    if (config.networkPolicies) {
+      allowTraffic(chart, labels, { ingress: [openPort(5432)] });
+      allowTraffic(chart, jobLabels);
+    }
     verify(new Job(chart, "login", { metadata: { name: `${name}-login` }, spec: loginJob(server, name) }));
 
     // Like every claim, this one outlives the instance.

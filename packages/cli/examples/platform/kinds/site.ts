@@ -2,10 +2,13 @@
 import { action, defineKind } from "slipway/kinds";
 import * as z from "zod";
 import { Job } from "./imports/batch-v1.ts";
+import { NetworkPolicy } from "./imports/networking-v1.ts";
 import { Cache, Database, DatabaseCluster, WebApp } from "./imports/platform-example-v1.ts";
 import { containerOf, withVariable } from "./lib/container.ts";
 import { jobSpecOf } from "./lib/job-spec.ts";
+import { labelsOf } from "./lib/labels.ts";
 import { nameOfAtMost } from "./lib/name.ts";
+import { allowTraffic, networkPolicies } from "./lib/network.ts";
 import { noteRelease } from "./lib/releases.ts";
 import { checkCluster, checkDatabase, keepsData } from "./lib/same-data.ts";
 import { cachePort, cacheSpec } from "./specs/cache.ts";
@@ -25,10 +28,14 @@ export default defineKind({
   name: nameOfAtMost(46),
   spec: z
     .object({
-      image: z.string().describe("The container image. It finds its database in DATABASE_URL."),
+      image: z
+        .string()
+        .meta({ example: "registry.example.com/shop:1.0" })
+        .describe("The container image. It finds its database in DATABASE_URL."),
       migrate: z
         .array(z.string())
         .min(1)
+        .meta({ example: ["npm", "run", "migrate"] })
         .describe(
           "The command in the image that migrates the database, with one item for each word. It must be safe to repeat.",
         ),
@@ -38,14 +45,15 @@ export default defineKind({
       cache: cacheSpec.optional().describe("Adds a Cache, whose address the image finds in CACHE_ADDRESS."),
     })
     .meta(keepsData),
+  config: z.object({ networkPolicies }),
   protectedBy: "spec.databaseCluster.deletionProtection",
   status: z.object({ url: text, migration: text, archive: text, restorableFrom: text, restorableUntil: text }),
   columns: { Image: ".spec.image", URL: ".status.url" },
-  creates: [Cache, DatabaseCluster, Database, Job, WebApp],
+  creates: [Cache, DatabaseCluster, Database, Job, NetworkPolicy, WebApp],
   reads: [Job],
   // A Site that a release breaks returns to the earlier code, unless a changed migration has run. Slipway cannot see pods that migrate as they start.
   rollout: { minReadySeconds: 30, returnOnFailure: true },
-  render(chart, { name, namespace, spec, observed, lookup }) {
+  render(chart, { name, namespace, spec, config, observed, lookup }) {
     const { migrate, database: databaseSettings, databaseCluster, cache: cacheSettings, ...webSettings } = spec;
     // The Site carries the protection, because a protected child would make its deletion hang.
     const cluster =
@@ -78,11 +86,13 @@ export default defineKind({
         migration: "It was skipped, because this is an earlier release. The database keeps its schema.",
       };
     }
+    const labels = labelsOf("migration", name);
     const containers = [{ ...containerOf("migrate", settings), command: migrate }];
     const migration = new Job(chart, "migration", {
       metadata: { name: `${name}-migrate`, annotations: { "slipway/replace-on-change": "true" } },
-      spec: jobSpecOf(3, { containers }),
+      spec: jobSpecOf(labels, 3, { containers }),
     });
+    if (config.networkPolicies) migration.addDependency(allowTraffic(chart, labels));
     migration.addDependency(...services);
     web.addDependency(migration);
     return status;

@@ -46,3 +46,11 @@ test("a dump has the priority of its server, so it makes room without evicting t
   assert.equal(child("StatefulSet").spec.template.spec.priorityClassName, "databases");
   assert.equal(child("CronJob").spec.jobTemplate.spec.template.spec.priorityClassName, "databases");
 });
+
+test("by default, the server names its registry, keeps its node, and gets no NetworkPolicy", async () => {
+  const { child } = await render("database.ts", {});
+  const { metadata, spec } = child("StatefulSet").spec.template;
+  assert.equal(spec.containers[0].image, "docker.io/library/postgres:17");
+  assert.equal(metadata.annotations["cluster-autoscaler.kubernetes.io/safe-to-evict"], "false");
+  assert.equal(child("NetworkPolicy"), undefined);
+});

@@ -1,4 +1,7 @@
+import { spawnSync } from "node:child_process";
 import { renderKind } from "slipway/testing";
+
+export const lacksHelm = spawnSync("helm", ["version"]).error !== undefined && "helm is not on the PATH";
 
 /** Renders an instance. `child(kind)` finds its first child of a kind. */
 export async function render(module, spec, { name = "shop", uid, ...options } = {}) {

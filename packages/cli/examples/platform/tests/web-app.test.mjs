@@ -89,3 +89,24 @@ test("an autoscaler has a request for CPU to go by, even if the tenant sets only
   assert.equal(child("HorizontalPodAutoscaler").spec.maxReplicas, 5);
   assert.deepEqual(child("Deployment").spec.template.spec.containers[0].resources.requests, { cpu: "50m" });
 });
+
+test("a host serves HTTPS without an issuer where the load balancer has the certificate", async () => {
+  const config = { ingressScheme: "https" };
+  const { child, status } = await render("web-app.ts", { image, host: "shop.example.com" }, { config });
+  assert.equal(child("Ingress").spec.tls, undefined);
+  assert.equal(status.url, "https://shop.example.com");
+});
+
+test("only a host lets the proxies in, and its verifications out", async () => {
+  const proxies = [{ ipBlock: { cidr: "192.0.2.0/24" } }];
+  const config = { networkPolicies: { proxies }, prometheus: { url: "http://prometheus:9090/metrics" } };
+  const policiesOf = async (spec) => {
+    const { children } = await render("web-app.ts", { image, ...spec }, { config });
+    return JSON.stringify(children.filter(({ kind }) => kind === "NetworkPolicy").map(({ spec }) => spec));
+  };
+  const [open, closed] = [await policiesOf({ host: "shop.example.com" }), await policiesOf({})];
+  for (const part of [/192\.0\.2\.0/, /"port":443/, /"port":9090/]) {
+    assert.match(open, part);
+    assert.doesNotMatch(closed, part);
+  }
+});

@@ -11,11 +11,12 @@ spec:
   template:
     metadata:
       labels:
+        app.kubernetes.io/name: memcached
         app.kubernetes.io/instance: {{ .Release.Name }}
     spec:
       containers:
         - name: memcached
-          image: memcached:{{ .Chart.AppVersion }}
+          image: {{ .Values.registry }}/library/memcached:{{ .Chart.AppVersion }}
           args: ["--memory-limit={{ .Values.memory | int }}"]
           ports:
             - containerPort: 11211
@@ -27,6 +28,7 @@ metadata:
 spec:
   clusterIP: None
   selector:
+    app.kubernetes.io/name: memcached
     app.kubernetes.io/instance: {{ .Release.Name }}
   ports:
     - port: 11211

@@ -1,6 +1,7 @@
-import { ApiObject, type Chart } from "slipway/core";
+import type { Chart } from "slipway/core";
 import { readyWhen } from "slipway/kinds";
 import * as z from "zod";
+import { HTTPRoute } from "../imports/gateway-networking-k8s-io-v1.ts";
 
 /** The Gateway has the certificates, and must allow routes from the tenants' namespaces. `sectionName` picks one of its listeners. */
 export const gatewayConfig = z.object({
@@ -10,19 +11,14 @@ export const gatewayConfig = z.object({
   scheme: z.enum(["http", "https"]).default("https"),
 });
 
-type Condition = { type: string; status: string; reason: string; message: string; observedGeneration?: number };
-type Parent = { parentRef: { name: string; namespace?: string }; conditions?: Condition[] };
-
 /** Leads a host from the Gateway to the Service of the route's own name. */
 export function httpRoute(
   chart: Chart,
   metadata: { name: string; labels: Record<string, string> },
   host: string,
   { name, namespace, sectionName }: z.infer<typeof gatewayConfig>,
-): ApiObject {
-  const route = new ApiObject(chart, "route", {
-    apiVersion: "gateway.networking.k8s.io/v1",
-    kind: "HTTPRoute",
+): HTTPRoute {
+  const route = new HTTPRoute(chart, "route", {
     metadata,
     spec: {
       parentRefs: [{ name, namespace, sectionName }],
@@ -32,7 +28,7 @@ export function httpRoute(
   });
   // A route to a Gateway that does not exist gets no status, and silence would pass for readiness.
   readyWhen(route, (live) => {
-    const parents: Parent[] = live.status?.parents ?? [];
+    const parents = live.status?.parents ?? [];
     const { generation } = live.metadata;
     const verdicts = parents
       .filter(

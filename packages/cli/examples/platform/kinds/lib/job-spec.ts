@@ -1,8 +1,10 @@
 import type { JobSpec, PodFailurePolicyRule } from "../imports/batch-v1.ts";
 import type { PodSpec } from "../imports/core-v1.ts";
+import { keepNode } from "./keep-node.ts";
+import type { Labels } from "./labels.ts";
 
 /** An ordinary proxy of Istio or Linkerd would keep a Job running for ever. As a native sidecar, it ends with the Job's container. */
-const annotations = {
+const nativeSidecar = {
   "sidecar.istio.io/nativeSidecar": "true",
   "config.linkerd.io/proxy-enable-native-sidecar": "true",
   "config.alpha.linkerd.io/proxy-enable-native-sidecar": "true",
@@ -15,7 +17,13 @@ const annotations = {
  */
 const eviction = { action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] } as const;
 
-export function jobSpecOf(backoffLimit: number, pod: PodSpec, ...rules: PodFailurePolicyRule[]): JobSpec {
-  const template = { metadata: { annotations }, spec: { ...pod, restartPolicy: "Never" } } as const;
+export function jobSpecOf(
+  labels: Labels,
+  backoffLimit: number,
+  pod: PodSpec,
+  ...rules: PodFailurePolicyRule[]
+): JobSpec {
+  const metadata = { labels, annotations: { ...nativeSidecar, ...keepNode } };
+  const template = { metadata, spec: { ...pod, restartPolicy: "Never" } } as const;
   return { backoffLimit, podFailurePolicy: { rules: [...rules, eviction] }, template };
 }

@@ -2,15 +2,18 @@
 import type { JobSpec } from "../imports/batch-v1.ts";
 import type { Container, PodSpec, Volume } from "../imports/core-v1.ts";
 import { jobSpecOf } from "../lib/job-spec.ts";
+import { type Labels, labelsOf } from "../lib/labels.ts";
 import { restricted } from "../lib/restricted.ts";
 import close from "./close.sh";
 import connect from "./connect.sh";
 import dump from "./dump.sh";
 import restore from "./restore.sh";
+import setUp from "./set-up.sh";
 
 /** The Service and the Secret of a server both have its name. */
 type Server = {
   readonly name: string;
+  readonly jobLabels: Labels;
   readonly image: string;
   readonly user: number | undefined;
   /** The Jobs share it with their server, so that they never preempt it. */
@@ -20,15 +23,15 @@ type Server = {
 /** Whatever a tenant has configured, the platform's own sessions can write, and leave no password in the server's log. */
 const PGOPTIONS = "-c default_transaction_read_only=off -c log_statement=none -c log_min_error_statement=panic";
 
-/** A statement and its locks end with its client, such as a migration whose Job is deleted. A lost node is noticed within two minutes. */
-const settings = ["client_connection_check_interval = 2000", "tcp_keepalives_idle = 60", "tcp_keepalives_interval = 5"]
-  .map((each) => `alter role all set ${each};`)
-  .join(" ");
+/** PostgreSQL gets its settings as arguments. They are not stored in the data, so an undo takes them back. */
+const settings = [
+  // A statement and its locks end with its client, such as a migration whose Job is deleted. A lost node is noticed within two minutes.
+  "client_connection_check_interval=2000",
+  "tcp_keepalives_idle=60",
+  "tcp_keepalives_interval=5",
+];
 
-export const labelsOf = (name: string) => ({
-  "app.kubernetes.io/name": "database",
-  "app.kubernetes.io/instance": name,
-});
+export const serverLabels = (name: string): Labels => labelsOf("database", name);
 
 /** A claim for dumps, and the server that mounts it, if there is one. */
 export type Dumps = { readonly claimName: string; readonly server: string | undefined };
@@ -48,13 +51,13 @@ const volumeOf = ({ claimName }: Dumps): Volume => ({ name: "dumps", persistentV
 export function serverPod(server: Server, dumps: Dumps, memory: string): PodSpec {
   const { name, image } = server;
   const isUp = "pg_isready -q -h 127.0.0.1 -U app";
-  // The image sets the password only on an empty disk. The startup probe sets it at each start, so a ready server accepts it.
-  const setUp = `echo "${settings} alter role app password :'new'" |
-    PGOPTIONS="${PGOPTIONS}" psql -U app -v ON_ERROR_STOP=1 -v new="$POSTGRES_PASSWORD" postgres`;
+  // The startup probe sets the server up, so a ready server accepts its password.
+  const startUp = `${isUp}\nexport PGOPTIONS="${PGOPTIONS}"\n${setUp}`;
   const sharedMemory = { name: "shm", emptyDir: { medium: "Memory" } }; // parallel queries need more than the usual 64 MB
   return podOf(server, [sharedMemory, volumeOf(dumps)], {
     name: "postgres",
     image,
+    args: settings.flatMap((setting) => ["-c", setting]),
     ports: [{ name: "postgres", containerPort: 5432 }],
     env: [
       { name: "POSTGRES_USER", value: "app" },
@@ -69,7 +72,7 @@ export function serverPod(server: Server, dumps: Dumps, memory: string): PodSpec
     ],
     // Recovery from a crash may take an hour before the kubelet gives up.
     startupProbe: {
-      exec: { command: ["sh", "-c", `${isUp} && ${setUp}`] },
+      exec: { command: ["sh", "-ec", startUp, "sh", settings.join("\n")] },
       periodSeconds: 2,
       timeoutSeconds: 10,
       failureThreshold: 1800,
@@ -91,10 +94,10 @@ function jobOf(server: Server, dumps: Dumps, script: string, variables: Record<s
     volumeMounts: [{ name: "dumps", mountPath: "/dumps" }],
     resources: { requests: { cpu: "50m", memory: "64Mi" } },
   });
-  if (dumps.server === undefined) return jobSpecOf(2, pod);
+  if (dumps.server === undefined) return jobSpecOf(server.jobLabels, 2, pod);
   // Only one node can mount the claim.
-  const beside = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: labelsOf(dumps.server) } };
-  return jobSpecOf(2, {
+  const beside = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: serverLabels(dumps.server) } };
+  return jobSpecOf(server.jobLabels, 2, {
     ...pod,
     affinity: { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [beside] } },
   });

@@ -3,7 +3,7 @@ import * as z from "zod";
 import type { EnvVar, ResourceRequirements } from "../imports/core-v1.ts";
 
 export const webAppSpec = z.object({
-  image: z.string().describe("The container image to run."),
+  image: z.string().meta({ example: "registry.example.com/shop:1.0" }).describe("The container image to run."),
   replicas: z.int().min(1).max(20).default(2).describe("The number of pods. With autoscaling, it is the minimum."),
   port: z.int().min(1).max(65535).default(8080).describe("The port on which the container listens."),
   readinessPath: z

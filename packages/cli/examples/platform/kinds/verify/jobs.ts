@@ -2,6 +2,8 @@
 import type { JobSpec, PodFailurePolicyRule } from "../imports/batch-v1.ts";
 import type { EnvFromSource, PodSpec } from "../imports/core-v1.ts";
 import { jobSpecOf } from "../lib/job-spec.ts";
+import type { Labels } from "../lib/labels.ts";
+import type { Mirrors } from "../lib/mirrors.ts";
 import { restricted } from "../lib/restricted.ts";
 import login from "./login.sh";
 import { type Backend, type Prometheus, selectorOf } from "./prometheus.ts";
@@ -9,17 +11,18 @@ import request from "./request.sh";
 import store from "./store.sh";
 import traffic from "./traffic.sh";
 
-type Client = { readonly image: string; readonly user?: number | undefined };
+type Client = { readonly jobLabels: Labels; readonly image: string; readonly user?: number | undefined };
 
-const curlOf = (fixedUserIds: boolean): Client => ({
-  image: "curlimages/curl:8.14.1",
-  user: fixedUserIds ? 100 : undefined,
+export const curlOf = (jobLabels: Labels, config: { mirrors: Mirrors; fixedUserIds: boolean }): Client => ({
+  jobLabels,
+  image: `${config.mirrors["docker.io"]}/curlimages/curl:8.14.1`,
+  user: config.fixedUserIds ? 100 : undefined,
 });
 
 /** A quota may demand limits. */
 const resources = { requests: { cpu: "50m", memory: "64Mi" }, limits: { cpu: "200m", memory: "128Mi" } };
 
-/** Tenants' text goes into `variables`, and never into the script. The pod has no label that a Service selects. */
+/** Tenants' text goes into `variables`, and never into the script. */
 function podOf(
   { image, user }: Client,
   script: string,
@@ -41,24 +44,24 @@ const verdict: PodFailurePolicyRule = {
 
 type Page = { readonly service: string; readonly path: string; readonly host?: string; readonly publicUrl?: string };
 
-export function requestJob({ service, path, host = service, publicUrl = "" }: Page, fixedUserIds: boolean): JobSpec {
+export function requestJob({ service, path, host = service, publicUrl = "" }: Page, curl: Client): JobSpec {
   const variables = { SERVICE_URL: `http://${service}`, PUBLIC_URL: publicUrl, HOST: host, VERIFY_PATH: path };
-  return jobSpecOf(3, podOf(curlOf(fixedUserIds), request, variables), verdict);
+  return jobSpecOf(curl.jobLabels, 3, podOf(curl, request, variables), verdict);
 }
 
-export function trafficJob(prometheus: Prometheus, backend: Backend, fixedUserIds: boolean): JobSpec {
+export function trafficJob(prometheus: Prometheus, backend: Backend, curl: Client): JobSpec {
   const variables = {
     PROMETHEUS_URL: prometheus.url,
     REQUESTS: selectorOf(prometheus, backend),
     STATUS_LABEL: prometheus.statusLabel,
     TOLERATED_SHARE: `${prometheus.toleratedShare}`,
   };
-  return jobSpecOf(2, podOf(curlOf(fixedUserIds), traffic, variables), verdict);
+  return jobSpecOf(curl.jobLabels, 2, podOf(curl, traffic, variables), verdict);
 }
 
 /** The credentials are in the Secret of the server's name. */
 export const loginJob = (server: Client & { readonly name: string }, host: string): JobSpec =>
-  jobSpecOf(2, podOf(server, login, { HOST: host }, [{ secretRef: { name: server.name } }]));
+  jobSpecOf(server.jobLabels, 2, podOf(server, login, { HOST: host }, [{ secretRef: { name: server.name } }]));
 
-export const storeJob = (address: string, fixedUserIds: boolean): JobSpec =>
-  jobSpecOf(2, podOf(curlOf(fixedUserIds), store, { ADDRESS: address }));
+export const storeJob = (address: string, curl: Client): JobSpec =>
+  jobSpecOf(curl.jobLabels, 2, podOf(curl, store, { ADDRESS: address }));
