@@ -280,7 +280,6 @@ export function gitOpsScenes(tool: Tool): void {
     const allowConfigMaps = () => repository.edit(webApp, "creates: [", 'creates: ["configmaps",');
     const added = async () => (await production.list("configmaps", "--selector=added")).length;
     allowConfigMaps();
-    repository.edit(webApp, "{ type Container,", "{ ConfigMap, type Container,");
     const child = 'new ConfigMap(chart, "added", { metadata: { name, labels: { added: "yes" } } });';
     repository.edit(webApp, "new Service(", `${child} new Service(`);
     await release();

@@ -106,7 +106,7 @@ export const badChanges: readonly Change[] = [
   {
     title: "WebApp may no longer create Services",
     says: "must stay in `creates`",
-    edits: [[webApp, "    Service,\n", ""]],
+    edits: [[webApp, "Budget, Service]", "Budget]"]],
   },
   {
     title: "Sites with several pods ask for nodes that do not exist",
