@@ -34,7 +34,7 @@ export default defineConfig({
     experimental: { fsModuleCache: true },
     ...limits,
     chaiConfig: { truncateThreshold: 200 }, // also limits a row's $title
-    setupFiles: ["tests/support/seed-properties.ts"],
+    setupFiles: ["tests/support/seed-properties.ts", "tests/support/plain-exports.ts"],
     expect: { poll: { timeout: 30_000 } },
     projects: [
       {
