@@ -14,9 +14,10 @@ const pods = (...names: string[]): string[] => names.map((name) => `tests/pods/$
 const start = (...names: string[]): string[] => names.map((name) => `tests/start/${name}.e2e.ts`);
 const inParts = (parts: readonly string[][], row: Row): Row[] =>
   parts.map((files, index) => ({ ...row, name: `${row.name}-${index + 1}`, files }));
+const otherTitles = (patterns: readonly string[]): string => `^(?!.*(?:${patterns.join("|")}))`;
 /** Makes a part for each pattern of titles, and a last part for all other tests. */
 const byTitles = (patterns: readonly string[], row: Row): Row[] =>
-  [...patterns, `^(?!.*(?:${patterns.join("|")}))`].map((pattern, index) => ({
+  [...patterns, otherTitles(patterns)].map((pattern, index) => ({
     ...row,
     name: `${row.name}-${index + 1}`,
     args: ["-t", pattern],
@@ -90,6 +91,62 @@ const clusters = ["tests/cli/clusters.slow.ts"];
 const schedulerModel = ["tests/kinds/scheduler/*.test.ts"];
 const plantedFaults = ["tests/kinds/simulation/planted.test.ts"];
 
+/** Slow files of which CI runs the tests with these patterns of titles. The release tier runs the others. */
+interface Sampled extends Row {
+  readonly sample: { readonly minutes: number; readonly titles: readonly string[] };
+}
+
+const sampled: readonly Sampled[] = [
+  {
+    name: "consequences",
+    minutes: 4,
+    files: ["tests/cli/consequences.test.ts"],
+    sample: { minutes: 2, titles: ["two levels down", "the plan of", "a plan that prunes", "whether check warns"] },
+  },
+  {
+    name: "remedies",
+    minutes: 2.5,
+    files: ["tests/cli/remedies.slow.ts"],
+    needs: ["clients"],
+    waits: true,
+    sample: { minutes: 1.5, titles: ["Adopt", "Fields", "KeepClaim.*scene 1", "AllowDataPath", "RetryHook", "Resume"] },
+  },
+  {
+    name: "linked-scenes",
+    minutes: 3,
+    files: ["tests/kinds/release/linked/scenes.test.ts"],
+    sample: {
+      minutes: 1.5,
+      titles: ["the order", "takes one tree down", "as a whole", "of the root", "wait for each other"],
+    },
+  },
+  {
+    name: "instances",
+    minutes: 3,
+    files: ["tests/kinds/instances/{apply/{other-controllers,workloads},changed-reads,status/nested-causes}.test.ts"],
+    needs: ["clients"],
+    sample: {
+      minutes: 1,
+      titles: [
+        "earlier release",
+        "named revisionChange",
+        "a listed field",
+        "a marked workload",
+        "an unrelated edit",
+        "a root over Inner",
+      ],
+    },
+  },
+];
+const sampledFiles = sampled.flatMap(({ files = [] }) => files);
+const sampleOf = ({ sample, ...row }: Sampled): Row => ({
+  ...row,
+  name: `${row.name}-sample`,
+  minutes: sample.minutes,
+  args: ["-t", sample.titles.join("|")],
+});
+const restOf = ({ sample, ...row }: Sampled): Row => ({ ...row, args: ["-t", otherTitles(sample.titles)] });
+
 const quick: readonly Row[] = [
   {
     name: "types",
@@ -116,28 +173,22 @@ const ci: readonly Row[] = [
   {
     name: "commands",
     minutes: 7,
-    files: [...commands, ...without([...slowServer, ...synth, ...slowCommands])],
+    files: [...commands, ...without([...slowServer, ...synth, ...slowCommands, ...sampledFiles])],
     needs: ["build"],
   },
   ...[1, 2].map((part) => ({
     name: `kinds-${part}`,
     minutes: 6,
-    files: [...kinds, ...without([...embeddedDeletions, ...plantedFaults, ...schedulerModel])],
+    files: [...kinds, ...[embeddedDeletions, plantedFaults, schedulerModel, sampledFiles].flatMap(without)],
     args: [`--shard=${part}/2`],
     needs: ["clients" as const],
   })),
   { name: "acceptance", minutes: 3, files: embeddedAcceptance, waits: true },
-  { name: "charts", minutes: 3.5, files: charts, ...built },
-  { name: "gallery", minutes: 1, files: ["tests/gallery/*.slow.ts"], needs: ["clients"] },
-  { name: "remedies", minutes: 1.5, files: ["tests/cli/remedies.slow.ts"], needs: ["clients"] },
-  {
-    name: "clusters-sample",
-    minutes: 2,
-    files: clusters,
-    args: ["-t", "a good release|a bad release|a dead server"],
-    ...built,
-  },
-  { name: "stored-data", minutes: 3, files: storedData },
+  { name: "charts", minutes: 2.5, files: charts, ...built },
+  { name: "gallery", minutes: 2, files: ["tests/gallery/*.slow.ts"], needs: ["clients"] },
+  ...sampled.map(sampleOf),
+  { name: "clusters-sample", minutes: 1, files: clusters, args: ["-t", "a bad release"], ...built, waits: true },
+  { name: "stored-data", minutes: 1.5, files: storedData },
   { name: "first-minutes", minutes: 1, files: start("first-minutes"), needs: ["build"] },
   { name: "drop-in-sample", minutes: 0.5, files: ["tests/drop-in/mixed.e2e.ts"], needs: ["build"] },
   {
@@ -175,6 +226,8 @@ const release: readonly Row[] = [
   linkedHistories("linked-histories", () => 1),
   { name: "scheduler", minutes: 6, files: ["tests/kinds/scheduler/histories.test.ts"], env: inFull },
   { name: "slow-commands", minutes: 5, files: slowCommands, needs: ["build"] },
+  ...sampled.map(restOf),
+  { name: "cluster-releases", minutes: 2, files: clusters, args: ["-t", "a good release|a dead server"], ...built },
   { name: "install-sample", minutes: 3, files: start("install"), args: ["-t", "the tutorial"], ...packed },
   { name: "launch", minutes: 4, files: launch, ...onCluster },
   ...inParts(acceptance, { name: "real-acceptance", minutes: 8, ...onCluster }),
