@@ -280,6 +280,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     "index.ts definitions.ts renames.ts node",
     "tenants",
     "controller",
+    "take-over",
     "preview",
     "instances",
     "operations",

@@ -19,7 +19,7 @@ const summaries: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     explain: "show an object's children, and why it is not ready",
     history: "list the revisions of a set",
     rollback: "apply an earlier revision again",
-    adopt: "take over objects from Helm, kubectl or another tool",
+    adopt: "take over objects from Helm or kubectl, or a kind from kro",
     delete: "delete a set",
   },
   "composing objects, without a cluster:": {
@@ -52,7 +52,7 @@ Start here, without a cluster:
 const flagGroups: Readonly<Record<string, string>> = {
   "Input options:": "filename recursive selector config values repo chart-version allow allow-duplicate-keys",
   "Destination options:": "env kubeconfig context namespace set create-namespace applyset-labels",
-  "Ownership options:": "adopt take on-conflict force-conflicts recreate",
+  "Ownership options:": "adopt remove-finalizer take on-conflict force-conflicts recreate",
   "Pruning options:": "no-prune prune-limit delete allow-empty",
   "Run options:": "",
 };

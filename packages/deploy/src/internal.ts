@@ -9,7 +9,7 @@ export { deployAfter } from "./deploy.ts";
 export { isRevisionOf } from "./history/is-revision-of.ts";
 export { Recorder, type RunOrigin } from "./history/recorder.ts";
 export { chooseRevision, listRevisions, readRevision, type SetHistory } from "./history/revisions.ts";
-export { otherSetOf, ownerOf, trackerOf } from "./inventory/owners.ts";
+export { markOf, otherSetOf, ownerOf, trackerOf } from "./inventory/owners.ts";
 export { recordName } from "./inventory/record.ts";
 export { deleteRecord, hasRecord, readRecord } from "./inventory/record-store.ts";
 export type { Revision } from "./inventory/revision-store.ts";

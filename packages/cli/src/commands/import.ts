@@ -26,6 +26,7 @@ interface Flags extends ConnectionFlags {
   readonly output: string;
   readonly cluster?: boolean;
   readonly values?: readonly string[];
+  readonly spec?: string;
   readonly repo?: string;
   readonly chartVersion?: string;
 }
@@ -39,6 +40,7 @@ export const importCommand: CliCommand = {
         "files, folders and URLs with kind modules, CustomResourceDefinitions or ApplicationDefinitions; or charts (default: the built-in kinds, and the imports of cdk8s.yaml)",
       )
       .option("--cluster", "import the custom kinds of the cluster; implied by --context and --kubeconfig")
+      .option("--spec <kind>", "write only the schema of this kind's spec and its type, to take over its CRD")
       .option("--repo <url>", "the repository of a chart that is given by its name")
       .option("--chart-version <version>", "the version of a chart in a repository or registry (default: the latest)")
       .option("--values <file>", "a values file for a chart's trial renders; may be repeated", collect)
@@ -52,6 +54,7 @@ export const importCommand: CliCommand = {
 };
 
 async function importGiven(paths: readonly string[], flags: Flags, host: CliHost): Promise<0> {
+  if (flags.spec !== undefined) return importTypes(paths, flags, host);
   await importAll(paths, flags, host);
   if (paths.length === 0 && !namesCluster(flags))
     await takeCdk8sImports(
@@ -128,8 +131,8 @@ async function importTypes(given: readonly string[], flags: Flags, host: CliHost
   const isOfCluster = namesCluster(flags);
   const moreDefinitions = isOfCluster ? () => readCluster(flags, host) : undefined;
   const files =
-    isOfCluster || paths.length > 0
-      ? await customTypeFiles(paths, { output: flags.output, moreDefinitions }, inputHostOf(host))
+    isOfCluster || paths.length > 0 || flags.spec !== undefined
+      ? await customTypeFiles(paths, { output: flags.output, spec: flags.spec, moreDefinitions }, inputHostOf(host))
       : kubernetesTypeFiles(await loadDescriptions(), coreSpecifier(resolve(host.cwd, flags.output)));
   await writeTypes(resolve(host.cwd, flags.output), files);
   for (const name of files.keys()) if (name.endsWith(".ts")) host.stdout.write(`${name}\n`);

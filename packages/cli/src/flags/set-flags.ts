@@ -154,6 +154,7 @@ export interface PlanFlags extends InputFlags {
   readonly adopt?: boolean;
   /** Set by `slipway adopt`, which has none of the other flags. */
   readonly onlyAdopts?: true;
+  readonly removeFinalizer?: readonly string[];
   readonly delete?: readonly string[];
   readonly allowEmpty?: boolean;
   readonly pruneLimit?: number;
@@ -162,7 +163,14 @@ export interface PlanFlags extends InputFlags {
 }
 
 export function addPlanFlags(command: Command): Command {
-  return addConsentFlags(addInputFlags(command));
+  return addConsentFlags(addInputFlags(command)).addOption(finalizerOption());
+}
+
+export function finalizerOption(): Option {
+  return new Option(
+    "--remove-finalizer <name>",
+    "when a kind takes over a CRD, remove this finalizer of the old controller",
+  ).argParser(collect);
 }
 
 export function addConsentFlags(command: Command): Command {

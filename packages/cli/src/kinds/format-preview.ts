@@ -130,7 +130,7 @@ function isChanging({ changes, hooks, waits }: InstancePreview): boolean {
 
 function formatCounts(moving: readonly InstancePreview[], total: number): string {
   const failing = moving.filter(({ failure }) => failure !== undefined);
-  const changing = moving.filter(isChanging);
+  const changing = moving.filter((each) => each.failure === undefined && isChanging(each));
   const unrendered = moving.filter((each) => each.unrendered !== undefined);
   const count = (isWanted: (change: ChildChange) => boolean): number =>
     changing.filter(({ changes }) => changes.some(isWanted)).length;

@@ -2,7 +2,7 @@
 
 import { readingOnce } from "@slipway/deploy/engine";
 import type { RunOrigin } from "@slipway/deploy/internal";
-import type { KindPreview } from "@slipway/kinds/controller";
+import type { KindPreview, TakeOver } from "@slipway/kinds/controller";
 import { type KindDefinition, kindDefinitionKind } from "@slipway/kinds/definitions";
 import {
   assertFormatsServed,
@@ -25,6 +25,7 @@ import {
 import { refOf } from "@slipway/objects/cluster";
 import type { Failure } from "@slipway/objects/facts";
 import type { CliHost } from "../host.ts";
+import { usage } from "../usage.ts";
 import { formatIgnoredValues } from "./format-ignored-values.ts";
 import { formatMissingPodRight } from "./format-pod-right.ts";
 import { afterInstances, formatWiderRights } from "./format-preview.ts";
@@ -38,6 +39,7 @@ import { findRefusal } from "./refused-kinds.ts";
 import { openRenderer } from "./renderer.ts";
 import { reportingStops } from "./report-stop.ts";
 import { type KindSection, type Subject, sectionOf } from "./subjects.ts";
+import { type Adoption, formatNextSteps, formatTakeOver, refuseOwnedKinds } from "./take-over.ts";
 import { watchTerminations } from "./terminations.ts";
 
 /** How long a kind is still looked at when the others have used up the time, in milliseconds. */
@@ -46,6 +48,7 @@ const lastLookMs = 2_000;
 interface Previewed {
   readonly definition: KindDefinition;
   readonly preview: KindPreview;
+  readonly takeOver: TakeOver | undefined;
   readonly gains: readonly string[];
   readonly withoutWaves: readonly string[];
 }
@@ -59,6 +62,8 @@ export interface KindChanges {
   readonly areAlone: boolean;
   /** Whether a set is the one that a kind of the input gets when it is published alone. Its objects may join this set. */
   readonly adoptsFrom: (set: { readonly name: string }) => boolean;
+  /** The kinds whose CRDs are taken from other controllers, the outer ones first. */
+  readonly takeOvers: readonly TakeOver[];
   /** The addition to a printed plan. */
   readonly section: KindSection;
   /** The rollouts that {@link follow} has left at a gate, such as an approval. */
@@ -69,16 +74,19 @@ export interface KindChanges {
   follow(timeoutMs: number): Promise<JsonObject[]>;
 }
 
-/**
- * Resolves to `undefined` if the input has no definition. It writes nothing.
- *
- * @param skipsUnreadable whether instances that the user lacks a right to render are counted, instead of failing
- */
+interface PreviewOptions {
+  /** Whether instances that the user lacks a right to render are counted, instead of failing. @default false */
+  readonly skipsUnreadable?: boolean | undefined;
+  /** @default a kind is refused if its CRD is another controller's */
+  readonly adoption?: Adoption | undefined;
+}
+
+/** Resolves to `undefined` if the input has no definition. It writes nothing. */
 export async function previewKinds(
   compiled: readonly Compiled[],
   client: KubeClient,
   host: CliHost,
-  skipsUnreadable = false,
+  { skipsUnreadable = false, adoption }: PreviewOptions,
 ): Promise<KindChanges | undefined> {
   const objects = compiled.map(({ value }) => value.toJSON()).filter(isJsonObject);
   // The engine reports a definition that is malformed.
@@ -104,7 +112,7 @@ export async function previewKinds(
   }
 
   const [
-    { planningClient, previewKind, previewRelease, previewsForReader },
+    { planningClient, planTakeOver, previewKind, previewRelease, previewsForReader },
     { findRoleWithoutPodRight, innermostFirst, setNameOf },
   ] = await Promise.all([import("@slipway/kinds/controller"), import("@slipway/kinds/publish")]);
   await using renderer = await openRenderer(host);
@@ -117,46 +125,65 @@ export async function previewKinds(
   for (const definition of released.toReversed()) {
     const outer = previewed.map(({ preview }) => preview);
     const onProgress = printingCounts(definition.spec.kind, host);
+    const takeOver =
+      adoption &&
+      (await planTakeOver(definition, { ...adoption, client, renderer, signal, onProgress, released, input }));
     previewed.unshift({
       definition,
+      takeOver,
       withoutWaves: await describeSettingChanges(definition, objects, lister, signal),
       gains: await readGains(definition.metadata.name ?? "", objects, client, signal),
-      preview: await previewKind(definition, planning, renderer, {
-        signal,
-        onProgress,
-        released,
-        input,
-        outer,
-        lister,
-        skipsUnreadable,
-      }),
+      preview:
+        takeOver?.preview ??
+        (await previewKind(definition, planning, renderer, {
+          signal,
+          onProgress,
+          released,
+          input,
+          outer,
+          lister,
+          skipsUnreadable,
+        })),
     });
   }
-  const { ordered, schedules, notes, proof = [] } = await previewRelease(previewed, lister, host.server.now(), signal);
+  const takeOvers = previewed.flatMap(({ takeOver }) => takeOver ?? []).toReversed();
+  if (takeOvers.length > 0 && !hasOnlyKinds(compiled))
+    throw usage("an input that takes over a CRD can have only kinds. Apply its other objects by themselves.");
+  if (takeOvers.length === 0 && adoption?.namedFinalizers.length)
+    host.stderr.write("warning: --remove-finalizer has no effect, because no CRD is left to take over.\n");
+  // The first revision of a kind has no waves.
+  const inWaves = previewed.filter(({ takeOver }) => takeOver === undefined);
+  const { ordered, schedules, notes, proof = [] } = await previewRelease(inWaves, lister, host.server.now(), signal);
   const kinds: Previewed[] = [];
-  for (const each of ordered.flatMap((next) => previewed.filter(({ definition }) => definition === next))) {
+  const inOrder = [...takeOvers.map(({ definition }) => definition), ...ordered];
+  for (const each of inOrder.flatMap((next) => previewed.filter(({ definition }) => definition === next))) {
     const schedule = schedules.get(each.definition);
     const moving = await previewsForReader(each.preview.moving, { client: planning, reader: lister, renderer, signal });
     kinds.push({ ...each, preview: { ...each.preview, moving, ...(schedule && { schedule }) } });
   }
   const replaced = await lister.list(kindDefinitionKind, { signal }).catch(() => undefined);
   const pending: JsonObject[] = [];
-  const data = kinds.map(({ definition, preview, withoutWaves }) => ({
+  const data = kinds.map(({ definition, preview, withoutWaves, takeOver }) => ({
     definition: definition.metadata.name,
+    ...(takeOver && {
+      takeOver: { facts: takeOver.facts, steps: [...takeOver.requiredSteps, ...takeOver.advisedSteps] },
+    }),
     ...preview,
     ...totalRequests(preview.moving),
     ...(withoutWaves.length > 0 && { withoutWaves }),
     moving: preview.moving.map(({ effects: _, ...shown }) => shown),
   }));
-  const refusal = findRefusal(kinds);
+  const ofCode = findRefusal(kinds);
+  const refusal = ofCode ?? (adoption?.isPlan ? undefined : refuseOwnedKinds(takeOvers));
   return {
     isBlocked: refusal !== undefined,
     refusal,
     pending,
+    takeOvers,
     areAlone: hasOnlyKinds(compiled),
     adoptsFrom: ({ name }) => released.some(({ metadata }) => setNameOf(metadata.name ?? "") === name),
     section: sectionOf(
-      kinds.map(({ definition, preview, gains, withoutWaves }, index): Subject => {
+      kinds.map(({ definition, preview, gains, withoutWaves, takeOver }, index): Subject => {
         const { kind } = definition.spec;
         return {
           ...{
@@ -171,10 +198,11 @@ export async function previewKinds(
           before: formatWiderRights(definition.spec),
           after: (options) => [
             ...afterInstances(kind, preview, options),
-            formatSchedule(kind, preview, options),
+            takeOver ? formatTakeOver(takeOver) : formatSchedule(kind, preview, options),
             findRoleWithoutPodRight(definition, objects) ? formatMissingPodRight(kind, preview) : "",
             ...(index === kinds.length - 1 ? notes.map((note) => `\n${printable(note)}\n`) : []),
             index === kinds.length - 1 ? formatProof(proof) : "",
+            index === kinds.length - 1 && adoption ? formatNextSteps(takeOvers, ofCode !== undefined, adoption) : "",
           ],
         };
       }),
@@ -223,6 +251,7 @@ export async function previewKinds(
               pending.push({ definition: name, revision, instances, updatedInstances, reason, message, stage, until });
             },
             hasFollowedOuter: preview.followsOuter,
+            hasAdopted: adoption !== undefined && hasOnlyKinds(compiled),
           },
           completed,
         );

@@ -11,6 +11,7 @@ import type { CliHost } from "../host.ts";
 import { withEdits } from "../kinds/edit-section.ts";
 import { previewKinds } from "../kinds/kind-changes.ts";
 import type { KindSection } from "../kinds/subjects.ts";
+import { adoptionOf, runTakeOvers, withPublishing } from "../kinds/take-over.ts";
 import { formatData } from "../output/data.ts";
 import { confirmed } from "../plan/confirm.ts";
 import { planToJson, printPlan } from "../plan/format-plan.ts";
@@ -26,6 +27,7 @@ export interface RunFlags {
   /** A limit that the user has set is the only one: it also holds for a long Job and for the rollout of a kind. */
   readonly isTimeoutGiven?: boolean;
   readonly recreate?: readonly string[];
+  readonly removeFinalizer?: readonly string[];
   readonly yes?: boolean;
   readonly readiness?: string;
 }
@@ -81,10 +83,11 @@ export async function launch(
   let exitCode: ExitCode = exitCodes.interrupted;
   // What an earlier cluster has printed during its run says nothing about this plan.
   const earlierWarnings = turn === undefined ? 0 : host.printedWarnings?.length;
-  const kinds = await previewKinds(compiled, cluster.client, host);
+  const kinds = await previewKinds(compiled, cluster.client, host, { adoption: adoptionOf(options, flags, false) });
+  const takeOvers = kinds?.takeOvers ?? [];
   let isConfirmed = false;
   const events = deployAfter(recorder?.begin.bind(recorder), compiled, cluster.client, {
-    ...options,
+    ...withPublishing(options, takeOvers),
     adoptsFrom: kinds?.adoptsFrom,
     set: cluster.set,
     holder: cluster.holder,
@@ -133,6 +136,9 @@ export async function launch(
         if (dataFormat !== undefined) host.stdout.write(formatData(planned, dataFormat));
         return exitCodes.failure;
       }
+      // An interrupted take-over has published its kinds already, so the set has nothing to ask about.
+      if (isEmptyPlan(plan) && takeOvers.length > 0 && !(await confirmed(question, flags.yes === true, host)))
+        return exitCodes.failure;
     } else if (event.type === "applied") {
       if (kinds && findOrigin) recorded.push(kinds.record(event.ref, findOrigin));
     } else if (event.type === "failed") {
@@ -141,12 +147,14 @@ export async function launch(
       const { summary } = event;
       host.stderr.write(formatSummary(summary));
       await Promise.all(recorded);
-      const follows = kinds !== undefined && isConfirmed && flags.wait && summary.failed === 0;
+      const isPublished = kinds !== undefined && isConfirmed && summary.failed === 0;
+      const untaken = isPublished && takeOvers.length > 0 ? await runTakeOvers(takeOvers, cluster.client, host) : [];
+      const follows = isPublished && flags.wait && untaken.length === 0;
       const stalls = follows
         ? await kinds.follow(
             (flags.isTimeoutGiven ? flags.timeout : Number.POSITIVE_INFINITY) * 1000 - summary.durationMs,
           )
-        : [];
+        : untaken;
       failures.push(...stalls);
       if (!host.interrupted.aborted)
         await recorder?.conclude(summary.failed + stalls.length > 0 ? "failed" : flags.wait ? "succeeded" : "applied");

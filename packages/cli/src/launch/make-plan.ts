@@ -19,6 +19,7 @@ import { inputHostOf } from "../input-host.ts";
 import { withEdits } from "../kinds/edit-section.ts";
 import { type KindChanges, previewKinds } from "../kinds/kind-changes.ts";
 import type { KindSection } from "../kinds/subjects.ts";
+import { adoptionOf, withPublishing } from "../kinds/take-over.ts";
 import type { ReadInput } from "./read-twice.ts";
 
 export interface Planned {
@@ -52,19 +53,22 @@ export async function makePlan(
   compiled: readonly Compiled[],
   { client, set }: ClusterAccess,
   options: Omit<PlanOptions, "set">,
-  { recreate }: Pick<PlanFlags, "recreate">,
+  flags: Pick<PlanFlags, "recreate" | "removeFinalizer">,
   host: CliHost,
   standIn?: StandIn,
 ): Promise<Planned> {
-  const kinds = await previewKinds(compiled, standIn?.client ?? client, host, standIn?.skipsUnreadable ?? false);
+  const kinds = await previewKinds(compiled, standIn?.client ?? client, host, {
+    skipsUnreadable: standIn?.skipsUnreadable,
+    adoption: adoptionOf(options, flags, true),
+  });
   const plan = await (standIn?.createPlan ?? createPlan)(compiled, client, {
-    ...options,
+    ...withPublishing(options, kinds?.takeOvers),
     adoptsFrom: kinds?.adoptsFrom,
     set,
     signal: host.interrupted,
     onWarning: (message) => host.stderr.write(`warning: ${message}\n`),
   });
-  checkRecreated(recreate, plan);
+  checkRecreated(flags.recreate, plan);
   const section = await withEdits(kinds?.section, plan, client, host);
   return { plan, kinds, section, isBlocked: isBlockedPlan(plan) || kinds?.isBlocked === true };
 }

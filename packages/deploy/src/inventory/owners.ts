@@ -269,10 +269,18 @@ function describeMark(live: KubernetesObject, mark: Mark): string {
 
 /** Flux or Argo CD, if one tracks the object, and what shows that: `the label kustomize.toolkit.fluxcd.io/name`. */
 export function trackerOf(live: KubernetesObject): { readonly name: string; readonly sign: string } | undefined {
-  const mark = trackingMarkOf(live);
+  const mark = trackingMarkOf(live) && markOf(live);
+  return mark && { name: mark.name, sign: `the ${mark.field} ${mark.key}` };
+}
+
+/** A tool that has marked the object as its own, and where the mark is. Flux and Argo CD come first. */
+export function markOf(
+  live: KubernetesObject,
+): { readonly name: string; readonly field: "label" | "annotation"; readonly key: string } | undefined {
+  const mark = trackingMarkOf(live) ?? marks.find((each) => nameIn(live, each) !== undefined);
   if (mark === undefined) return undefined;
-  const sign = mark.label === undefined ? `the annotation ${mark.annotation}` : `the label ${mark.label}`;
-  return { name: describeMark(live, mark), sign };
+  const field = mark.label === undefined ? "annotation" : "label";
+  return { name: describeMark(live, mark), field, key: mark[field] ?? "" };
 }
 
 /** A tool that applies an object from Git. */

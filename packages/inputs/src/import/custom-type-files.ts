@@ -12,10 +12,13 @@ import { definitionsAtUrls, describeUrl, isUrl } from "../read/url.ts";
 import { customTypes, mergeTypeFile } from "./custom-types.ts";
 import { definitionFiles } from "./definition-files.ts";
 import { definitionsOfModules, kindModulesAt } from "./kind-modules.ts";
+import { specModule } from "./spec-module.ts";
 
 interface ImportOptions {
   /** The folder of the generated files. Kinds that they have already are kept. */
   readonly output: string;
+  /** The kind of whose spec the schema is wanted, in place of all classes. */
+  readonly spec?: string | undefined;
   /** Reads the definitions that count beside those of the paths. */
   readonly moreDefinitions?: (() => Promise<JsonObject[]>) | undefined;
 }
@@ -23,7 +26,7 @@ interface ImportOptions {
 /** The text of each generated file, by its path, for the kinds that are defined at `paths`: their types and their definitions. */
 export async function customTypeFiles(
   paths: readonly string[],
-  { output, moreDefinitions }: ImportOptions,
+  { output, moreDefinitions, spec }: ImportOptions,
   host: InputHost,
 ): Promise<Map<string, string>> {
   const named = paths.filter((path) => !isUrl(path)).map((path) => resolve(host.cwd, path));
@@ -35,6 +38,7 @@ export async function customTypeFiles(
     ...(await definitionsAtUrls(paths.filter(isUrl), host)),
     ...((await moreDefinitions?.()) ?? []),
   ];
+  if (spec !== undefined) return specModule(spec, definitions);
   const types = customTypes(definitions, warn);
   if (types.size === 0) {
     const place =

@@ -51,7 +51,7 @@ export function customTypes(
 }
 
 /** These names become code and file names, so they must be what Kubernetes allows. */
-function checkNames({ group, kind, versions }: DefinedKind, subject: string): void {
+export function checkNames({ group, kind, versions }: DefinedKind, subject: string): void {
   const check = (what: string, name: string, [problem]: readonly string[]): void => {
     if (problem === undefined) return;
     throw invalid(
@@ -111,24 +111,25 @@ ${members}${isOpen ? "  readonly [key: string]: unknown;\n" : ""}}
 `;
 }
 
-function membersOf(schema: JsonObject, indent: string): string {
+function membersOf(schema: JsonObject, indent: string, isDefaulted = false): string {
   const required = new Set(requiredOf(schema));
   const members = Object.entries(memberObject(schema, "properties")).map(([name, property]) => {
     const own = isJsonObject(property) ? property : {};
     const fallback = own.default === undefined ? "" : `\n@default ${literal(own.default)}`;
     const comment = docComment(`${textAt(own, "description")}${fallback}`, indent);
-    const isOptional = !required.has(name) || own.default !== undefined;
-    return `${comment}${indent}readonly ${memberName(name)}${isOptional ? "?" : ""}: ${typeOf(own, indent)};\n`;
+    const isOptional = own.default === undefined ? !required.has(name) : !isDefaulted;
+    return `${comment}${indent}readonly ${memberName(name)}${isOptional ? "?" : ""}: ${typeOf(own, indent, isDefaulted)};\n`;
   });
   return members.join("");
 }
 
-function typeOf(schema: JsonObject, indent: string): string {
-  const type = typeWithoutNull(schema, indent);
+/** @param isDefaulted whether the type is that of a value in which the API server has filled in the defaults */
+export function typeOf(schema: JsonObject, indent: string, isDefaulted = false): string {
+  const type = typeWithoutNull(schema, indent, isDefaulted);
   return schema.nullable === true && type !== "unknown" ? `${type} | null` : type;
 }
 
-function typeWithoutNull(schema: JsonObject, indent: string): string {
+function typeWithoutNull(schema: JsonObject, indent: string, isDefaulted: boolean): string {
   if (schema["x-kubernetes-int-or-string"] === true) return "number | string";
   const { items, additionalProperties } = schema;
   if (isJsonArray(schema.enum) && schema.enum.length > 0) return schema.enum.map(literal).join(" | ");
@@ -140,13 +141,13 @@ function typeWithoutNull(schema: JsonObject, indent: string): string {
     case "number":
       return "number";
     case "array":
-      return `readonly (${isJsonObject(items) ? typeOf(items, indent) : "unknown"})[]`;
+      return `readonly (${isJsonObject(items) ? typeOf(items, indent, isDefaulted) : "unknown"})[]`;
     case "object": {
-      const members = membersOf(schema, `${indent}  `);
+      const members = membersOf(schema, `${indent}  `, isDefaulted);
       const isOpen = schema["x-kubernetes-preserve-unknown-fields"] === true || additionalProperties === true;
       if (members !== "")
         return `{\n${members}${isOpen ? `${indent}  readonly [key: string]: unknown;\n` : ""}${indent}}`;
-      const value = isJsonObject(additionalProperties) ? typeOf(additionalProperties, indent) : "unknown";
+      const value = isJsonObject(additionalProperties) ? typeOf(additionalProperties, indent, isDefaulted) : "unknown";
       return `{ readonly [key: string]: ${value} }`;
     }
     default:

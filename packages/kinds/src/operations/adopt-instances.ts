@@ -1,14 +1,14 @@
 /** Carries out an adoption. Each step can be repeated, and Helm's record stays until the instances have the objects. */
 
-import { hasReason } from "@slipway/controller";
 import type { Parent } from "@slipway/deploy/engine";
 import { adoptionManager, type HelmRelease, retireRelease } from "@slipway/deploy/internal";
-import { type KubernetesObject, textAt, textMapAt } from "@slipway/objects";
+import { type KubernetesObject, textMapAt } from "@slipway/objects";
 import { pause, refOf } from "@slipway/objects/cluster";
 import { controllerFieldManager, formatKey, seededAnnotation } from "../definition/names.ts";
 import { adoptionAnnotation, adoptionMarkOf, adoptionPatch } from "../record/adoption-marks.ts";
 import { isManagedBy } from "../record/owners.ts";
 import { stateOf } from "../release/stored/report.ts";
+import { changeObject, saveSeeds } from "./adoption-writes.ts";
 import { applyInstance } from "./apply-instance.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 
@@ -118,7 +118,7 @@ async function begin(steps: AdoptionSteps, options: WaitOptions): Promise<Kubern
     await annotate(object, { ...Object.fromEntries(helm), ...mark }, options);
     // The controller looks for no mark on what is its child already, as after the way out and back.
     if (isChild)
-      await change(object, options, (live) =>
+      await changeObject(refOf(object), options, (live) =>
         client.patch(refOf(live), adoptionPatch(live, parent), { fieldManager: parent.fieldManager, signal }),
       );
   }
@@ -139,9 +139,9 @@ async function finish({ parent, secret, objects }: AdoptionSteps, options: WaitO
     const body = { ...live, metadata: { ...live.metadata, annotations } };
     return chosen !== undefined && client.update(body, { fieldManager: controllerFieldManager, signal });
   };
-  if (secret !== undefined) await change(secret, options, forgetChoice);
+  if (secret !== undefined) await changeObject(refOf(secret), options, forgetChoice);
   for (const object of [...objects, parent.object])
-    await change(object, options, (live) => annotate(live, {}, options));
+    await changeObject(refOf(object), options, (live) => annotate(live, {}, options));
 }
 
 /** Makes these all the annotations that the adoption holds on an object. With the uid, the apply cannot create one. */
@@ -152,38 +152,4 @@ function annotate(
 ): Promise<KubernetesObject> {
   const metadata = { namespace, name, uid, ...(Object.keys(annotations).length > 0 && { annotations }) };
   return client.apply({ apiVersion, kind, metadata }, { fieldManager: adoptionManager, force: true, signal });
-}
-
-/** Writes an object's present state, if it exists, and again after a conflict. */
-async function change(
-  object: KubernetesObject,
-  { client, signal }: WaitOptions,
-  write: (live: KubernetesObject) => Promise<unknown>,
-): Promise<void> {
-  for (let attempt = 1; ; attempt += 1) {
-    const live = await client.get(refOf(object), { signal });
-    try {
-      if (live !== undefined) await write(live);
-      return;
-    } catch (error) {
-      if (attempt === 20 || !hasReason(error, "Conflict")) throw error;
-    }
-  }
-}
-
-/** Adds the seeds to the generated Secret, and notes the chosen keys there, so that the controller seeds them no other way. */
-async function saveSeeds(seeded: KubernetesObject, chosenKeys: readonly string[], options: WaitOptions): Promise<void> {
-  const { client, signal } = options;
-  const how = { fieldManager: controllerFieldManager, signal };
-  const merged = (secret: KubernetesObject): KubernetesObject => {
-    const earlier = textAt(secret, "metadata", "annotations", seededAnnotation).split(",");
-    const keys = [...new Set([...earlier, ...chosenKeys])].filter(Boolean).join(",");
-    const annotations = { ...secret.metadata.annotations, [seededAnnotation]: keys };
-    const data = { ...textMapAt(secret, "data"), ...textMapAt(seeded, "data") };
-    return { ...secret, metadata: { ...secret.metadata, annotations }, data };
-  };
-  await client.create(merged(seeded), how).catch((error: unknown) => {
-    if (!hasReason(error, "AlreadyExists")) throw error;
-    return change(seeded, options, (live) => client.update(merged(live), how));
-  });
 }

@@ -18,6 +18,8 @@ import { watchDefinition, whenDefinitionsSeen } from "./definitions.ts";
 
 interface FollowOptions extends WaitOptions {
   readonly hasFollowedOuter?: boolean | undefined;
+  /** Whether the kind's CRD may just have been taken over, so that a refusal of it is obsolete. @default false */
+  readonly hasAdopted?: boolean | undefined;
   /** The revision of the definition's code. It is a failure if another replaces it. @default whichever is the latest */
   readonly revision?: string | undefined;
   /** The definitions that are published with this one. Until the controller has seen them, its status may be obsolete. */
@@ -71,7 +73,10 @@ export async function followRollout(
       return undefined;
     }
     // The controller looks at a refused definition again after a while.
-    if (options.hasFollowedOuter === true && reason === "IncompatibleSchema") {
+    if (
+      (options.hasFollowedOuter && reason === "IncompatibleSchema") ||
+      (options.hasAdopted && reason === "NotOwned")
+    ) {
       last = message;
       return undefined;
     }

@@ -33,14 +33,16 @@ export interface AdoptedChild {
   readonly losesKeepMark: boolean;
 }
 
+/** @param unsaid further labels, annotations and fields of `metadata` whose changes are left out */
 export function describeAdoption(
   { changes, dropped }: PassPlan,
   adopted: readonly KubernetesObject[],
   parent: Parent,
   secrets: SecretValues,
+  unsaid: readonly string[] = [],
 ): readonly AdoptedChild[] {
   const objects = new Map(adopted.map((each) => [formatObjectKey(refOf(each)), each]));
-  const own = [...Object.keys(parent.labels), adoptionAnnotation, lastAppliedAnnotation, "ownerReferences"];
+  const own = [...Object.keys(parent.labels), adoptionAnnotation, lastAppliedAnnotation, "ownerReferences", ...unsaid];
   const wanted = changes.map((change): AdoptedChild => {
     const { ref, key, body } = change.target;
     const live = objects.get(key);

@@ -43,15 +43,35 @@ export function isMarkedForAdoption(live: KubernetesObject, parent: Parent): boo
 /** The commands of kubectl that write a whole object. Those that edit one, such as `rollout restart`, keep their fields. */
 const creators = ["kubectl-create", "kubectl-expose", "kubectl-replace", "kubectl-run"];
 
+/** On an object that kro has made, in place of an owner reference: the uid of its instance. */
+export const kroInstanceLabel = "kro.run/instance-id";
+
+/** The field managers with which another controller has made an object the instance's child. */
+export function formerControllersOf(
+  live: KubernetesObject,
+  { metadata: { uid } }: KubernetesObject,
+): readonly string[] {
+  const signs = [["f:metadata", "f:ownerReferences", `k:${JSON.stringify({ uid })}`]];
+  if (live.metadata.labels?.[kroInstanceLabel] === uid) signs.push(["f:metadata", "f:labels", `f:${kroInstanceLabel}`]);
+  return managedFieldsOf(live)
+    .filter(({ manager, fieldsV1 }) => !/^slipway\b/.test(manager) && signs.some((sign) => treeAt(fieldsV1, sign)))
+    .map(({ manager }) => manager);
+}
+
 /** The entries of `managedFields` that an adoption gives to the parent. They include those of `kubectl apply`. */
 export function adoptedManagedFieldsOf(
   live: KubernetesObject,
-  { fieldManager }: Parent,
+  { fieldManager, object }: Parent,
 ): readonly ManagedFieldsEntry[] {
   const owners = managedFieldsOf(live)
     .map(({ manager }) => manager)
     .filter((manager) => manager !== fieldManager && isOwnersManager(manager));
-  const from = new Set([...creators, ...owners, ...(ownerOf(live, fieldManager)?.managers ?? [])]);
+  const from = new Set([
+    ...creators,
+    ...owners,
+    ...formerControllersOf(live, object),
+    ...(ownerOf(live, fieldManager)?.managers ?? []),
+  ]);
   return formerEntries(live, { manager: fieldManager, from });
 }
 

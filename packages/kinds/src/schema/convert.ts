@@ -1,6 +1,7 @@
 import { findRuleProblems } from "@slipway/cel";
 import {
   formatFieldError,
+  formatJson,
   isJsonArray,
   isJsonObject,
   type JsonObject,
@@ -56,13 +57,21 @@ export function convertSchema(root: JsonObject, path: string, type: keyof typeof
       return { type: "string" };
     }
   };
-  const schema = convert(root, path, ["#"]);
-  if (problems.length > 0) return { schema, problems };
+  const { "~structural": isExact, ...given } = root;
+  const converted = isExact === true ? given : convert(root, path, ["#"]);
+  // The schema of a CRD may have rules, such as `oneOf` beside `properties`, that need no conversion.
+  if (problems.length > 0 && !isStructural(given)) return { schema: converted, problems };
+  const schema = problems.length > 0 ? given : converted;
   if (schema.type !== type) return { schema, problems: [`${path}: must be ${examples[type]}.`] };
   const parsed = parseStructuralSchema({ type: "object", properties: { [path]: schema } });
   const errors = parsed.schema === undefined ? parsed.errors : findRuleProblems(parsed.schema, "");
   const plain = (field: string): string => field.replace(/properties\[([^\]]*)\]/g, "$1").replace(/^\./, "") || path;
   return { schema, problems: errors.map((error) => formatFieldError({ ...error, field: plain(error.field) })) };
+}
+
+function isStructural(schema: JsonObject): boolean {
+  const hasJunctor = /"(?:oneOf|anyOf|not)":/.test(formatJson(schema));
+  return hasJunctor && parseStructuralSchema({ type: "object", properties: { schema } }).schema !== undefined;
 }
 
 interface Place {

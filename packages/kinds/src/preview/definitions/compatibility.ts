@@ -138,10 +138,14 @@ function withoutFormats(schema: JsonObject): JsonObject {
   );
 }
 
+export function isForeignCrd(crd: KubernetesObject | undefined): boolean {
+  return crd !== undefined && crd.metadata.labels?.[crdLabel] === undefined;
+}
+
 /** Returns the refusal for a CRD that has the definition's name and is somebody else's. */
 export function findTakenCrd(crd: KubernetesObject | undefined): string | undefined {
-  if (crd === undefined || crd.metadata.labels?.[crdLabel] !== undefined) return undefined;
-  return `the CRD ${crd.metadata.name} exists, and was not made from a kind module. Choose another plural or group.`;
+  if (!isForeignCrd(crd)) return undefined;
+  return `the CRD ${crd?.metadata.name} exists, and was not made from a kind module. To take it over with its instances, plan with --adopt. Otherwise choose another plural or group.`;
 }
 
 /** Describes a chain of kinds that leads from a definition back to itself through `creates`. */

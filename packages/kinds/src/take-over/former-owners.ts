@@ -1,0 +1,128 @@
+/** Finds who still owns a CRD or its instances, and says how to make each let go. A deleted CRD takes all instances with it. */
+import { customResourceDefinitions } from "@slipway/controller/kinds";
+import { markOf, ownerOf, trackerOf } from "@slipway/deploy/internal";
+import { type KubernetesObject, objectsAt, textAt, textsAt } from "@slipway/objects";
+import type { KindSpec } from "../definition/kind-definition.ts";
+import { resourceNameOf, resourceOf } from "../instances/cache/resources.ts";
+import { ifForbidden } from "../instances/cluster/faults.ts";
+import { isForeignCrd } from "../preview/definitions/compatibility.ts";
+import type { Access } from "./access.ts";
+import { graphDefinitionKind, graphDefinitionLabel, kroParentKindOf } from "./kro.ts";
+
+/** Something that the author has to do before a take-over. */
+export interface Step {
+  readonly text: string;
+  readonly command?: string | undefined;
+}
+
+/** Says why a CRD can never be taken from its owner. */
+export function findLastingOwner({ metadata }: KubernetesObject): string | undefined {
+  const owner = metadata.ownerReferences?.find(({ kind }) => kind === "CompositeResourceDefinition");
+  if (owner === undefined) return undefined;
+  return `the CRD ${metadata.name} belongs to the XRD ${owner.kind}/${owner.name}, and Crossplane deletes all instances with that. Give the kind another name, and let it render the composite resource.`;
+}
+
+/** The steps after which nothing can change or delete the CRD any more, in their order. */
+export async function stepsToFreeCrd(crd: KubernetesObject, access: Access): Promise<readonly Step[]> {
+  const { name, ownerReferences = [] } = crd.metadata;
+  const owners = ownerReferences.map((each) => `${each.kind}/${each.name}`).join(" and ");
+  const disown = {
+    text: `Remove the CRD's owner references, because Kubernetes would delete it with ${owners}. Make sure that no controller puts them back.`,
+    command: `kubectl patch crd ${name} --type merge -p '{"metadata":{"ownerReferences":null}}'`,
+  };
+  return [...(owners === "" ? [] : [disown]), ...stepsToLeaveTool(crd), ...(await stepsToLeaveKro(crd, access))];
+}
+
+async function stepsToLeaveKro(crd: KubernetesObject, { client, kinds, signal }: Access): Promise<readonly Step[]> {
+  const served = resourceOf(graphDefinitionKind, kinds);
+  // The label is removed first, so a definition is known by the kind that it serves.
+  const definitions = (served ? (await client.list(served, { signal })).items : []).filter(
+    (each) =>
+      textAt(each, "spec", "schema", "kind") === textAt(crd, "spec", "names", "kind") &&
+      (textAt(each, "spec", "schema", "group") || graphDefinitionKind.group) === textAt(crd, "spec", "group"),
+  );
+  const unlabel = {
+    text: "Remove the label by which kro would delete the CRD, and all instances, with its ResourceGraphDefinition.",
+    command: `kubectl label crd ${crd.metadata.name} ${graphDefinitionLabel}-`,
+  };
+  return [
+    ...(crd.metadata.labels?.[graphDefinitionLabel] === undefined ? [] : [unlabel]),
+    ...definitions.map((each) => ({
+      text: `Once the CRD lacks kro's label, delete the ResourceGraphDefinition, also from ${trackerOf(each) ? `what ${trackerOf(each)?.name} applies` : "Git"}.`,
+      command: `kubectl delete resourcegraphdefinition ${each.metadata.name}`,
+    })),
+  ];
+}
+
+/** The annotations that keep Helm, Flux and Argo CD from pruning an object. */
+const keepMarks =
+  "helm.sh/resource-policy=keep kustomize.toolkit.fluxcd.io/prune=disabled argocd.argoproj.io/sync-options=Prune=false,Delete=false";
+
+function stepsToLeaveTool(crd: KubernetesObject): readonly Step[] {
+  const { name } = crd.metadata;
+  const mark = markOf(crd);
+  const tool = mark?.name ?? ownerOf({ ...crd, metadata: { ...crd.metadata, ownerReferences: [] } }, "")?.name;
+  if (tool === undefined) return [];
+  const forget = mark
+    ? `kubectl ${mark.field === "label" ? "label" : "annotate"} crd ${name} ${mark.key}-`
+    : `kubectl patch crd ${name} --type merge -p '{"metadata":{"managedFields":[{}]}}'`;
+  // Helm's upgrade reads the policy from the live object, and its uninstall only from the chart.
+  const leave = /^(?:helm|Flux|Argo CD)\b/.test(tool)
+    ? [
+        {
+          text: `Keep ${tool} from pruning the CRD. Set the same annotation in its source.`,
+          command: `kubectl annotate crd ${name} --overwrite ${keepMarks}`,
+        },
+        {
+          text: `Remove the CRD from what ${tool} applies, by an upgrade or a sync. Do not uninstall before that: it can delete the CRD.`,
+        },
+      ]
+    : [{ text: `Make ${tool} stop managing the CRD, without deleting it.` }];
+  return [...leave, { text: `Then remove the mark of ${tool}.`, command: forget }];
+}
+
+/** Asks for the kinds of kro that nest these instances to move first. `moving` has the names of those in the same input. */
+export async function stepsForOuterKinds(
+  instances: readonly KubernetesObject[],
+  moving: readonly string[],
+  { client, kinds, signal }: Access,
+): Promise<readonly Step[]> {
+  const outer = instances.flatMap((each) => kroParentKindOf(each) ?? []).map((each) => resourceNameOf(each, kinds));
+  const steps: Step[] = [];
+  for (const name of new Set(outer.filter((each) => each !== "" && !moving.includes(each)))) {
+    if (isForeignCrd(await client.get({ ...customResourceDefinitions, namespace: "", name }, { signal })))
+      steps.push({
+        text: `Take over ${name} first, or in the same run. It nests this kind, and may read the status that is cleared.`,
+      });
+  }
+  return steps;
+}
+
+/** What an operator's author has to see to. No plan can tell whether it is done. */
+export async function stepsToStopOperator(
+  { group, plural }: KindSpec,
+  { client, kinds, signal }: Access,
+): Promise<readonly Step[]> {
+  const steps = [
+    {
+      text: "Stop the old controller if it still runs, by scaling it to zero. Do not uninstall it: that can delete the CRD.",
+    },
+  ];
+  for (const kind of ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"]) {
+    const served = resourceOf({ group: "admissionregistration.k8s.io", kind }, kinds);
+    const list = served && (await client.list(served, { signal }).catch(ifForbidden(() => undefined)));
+    for (const each of list?.items ?? []) {
+      const rules = objectsAt(each, "webhooks").flatMap((webhook) => objectsAt(webhook, "rules"));
+      const isCalled = rules.some(
+        (rule) =>
+          textsAt(rule, "apiGroups").includes(group) &&
+          textsAt(rule, "resources").some((name) => [plural, "*"].includes(name)),
+      );
+      if (isCalled)
+        steps.push({
+          text: `If the old controller serves ${kind}/${each.metadata.name}, remove ${plural} from it. No instance can be written while it does not answer.`,
+        });
+    }
+  }
+  return steps;
+}
