@@ -100,6 +100,8 @@ const setUps = {
   kubeconform: building("kubeconform"),
   conformance: building("conformance", "conformance-webhook", "kubectl"),
   "cert-manager": buildingOperator("cert-manager"),
+  kro: buildingOperator("kro"),
+  "go-operator": providingNothing(building("go-operator")),
   "cloudnative-pg": providingNothing(async (signal) => {
     await building("cloudnative-pg", "plugin-barman-cloud")(signal);
     await ensureCloudNativePgImages(signal);

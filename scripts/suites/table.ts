@@ -450,6 +450,14 @@ const slow: readonly Row[] = [
           needs: ["only-loopback", ...onCluster.needs, name],
         }),
       ),
+      {
+        name: "kro",
+        minutes: 8,
+        files: ["tests/take-over/*.cluster.ts"],
+        ...onCluster,
+        needs: ["only-loopback", ...onCluster.needs, "kro", "go-operator"],
+      },
+      { name: "interrupted-take-overs", minutes: 2, files: ["tests/take-over/interrupted.slow.ts"] },
       { name: "node", minutes: 10, files: pods("node", "readme", "rollout"), ...onPods },
       {
         name: "starter",

@@ -34,6 +34,7 @@ export {
   attachCertManager,
   attachControllerManager,
   attachFlux,
+  attachKro,
   moduleFolder,
   startEtcd,
 } from "./standalone.ts";

@@ -70,6 +70,20 @@ export function attachCertManager(kubeconfig: string): Promise<Standalone> {
   });
 }
 
+/**
+ * Installs the CustomResourceDefinitions of kro's Go module in a cluster, and starts kro. Its metrics and probes are off, because
+ * they would listen on all addresses.
+ *
+ * @throws {TestbedError} when this process has another network than loopback.
+ */
+export function attachKro(kubeconfig: string, settings: Readonly<Record<string, string>> = {}): Promise<Standalone> {
+  return superviseIsolated("kro", async (start) => {
+    await installDefinitions(start, kubeconfig, join(await moduleFolder("kro"), "helm", "crds"));
+    const closed = { "metrics-bind-address": "0", "health-probe-bind-address": "0" };
+    await start.program("kro", flags({ ...settings, ...closed }), { KUBECONFIG: kubeconfig });
+  });
+}
+
 /** @throws {TestbedError} when this process has another network than loopback. */
 export async function superviseIsolated(name: ProgramName, launch: Launch): Promise<Standalone> {
   if (!hasOnlyLoopback()) {

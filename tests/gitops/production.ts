@@ -1,13 +1,12 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { hostWithTimers, runSimulatedNode } from "@slipway/apiserver/controllers";
-import { connect } from "@slipway/deploy/node";
 import { conditionOf, textAt } from "@slipway/objects";
-import { expect, vi } from "vitest";
+import { expect } from "vitest";
 import { type RealCluster, runProgram, serveGit, startRealCluster } from "../../testbed/src/index.ts";
 import type { Live } from "../kinds/support/live.ts";
-import { bin, Repository } from "./repository.ts";
+import { attachSlipway } from "../support/attach-slipway.ts";
+import { Repository } from "./repository.ts";
 import type { Folder, Tool, Verdict } from "./tool.ts";
 
 export const patience = { timeout: 600_000, interval: 2_000 };
@@ -40,16 +39,7 @@ export class Production {
       "production",
     ]);
 
-    const client = await connect({ kubeconfig, env: {} });
-    const host = hostWithTimers({ now: () => new Date(), logError: () => {} });
-    toClose.push(client, runSimulatedNode({ client, host, startMs: 50 }));
-    const stop = new AbortController();
-    const args = [bin, "controller", "--port=0", `--kubeconfig=${kubeconfig}`];
-    const ended = runProgram(process.execPath, args, { signal: stop.signal });
-    toClose.push({ [Symbol.asyncDispose]: async () => stop.abort() });
-    const leases = () => cluster.run(["get", "leases", "--namespace=slipway-kinds", "-o=name"]);
-    await Promise.race([ended, vi.waitUntil(leases, patience)]);
-
+    await attachSlipway(cluster, toClose);
     await runProgram("git", ["init", "--bare", "--initial-branch=main", join(home, "platform.git")]);
     const git = await serveGit(home);
     toClose.push(git, await tool.attach(cluster));

@@ -42,7 +42,11 @@ export function describeInstances(all: readonly InstanceTakeOver[], finalizers: 
       ({ instance: { metadata } }) => suspendAnnotation in { ...metadata.labels, ...metadata.annotations },
       `${suspendAnnotation} will have no effect; the annotation slipway/paused pauses an instance`,
     ),
-    "Left alone": counting((each) => each.left.map((ref) => `${nameOf(ref, each)} is not rendered`)),
+    "Left alone": counting((each) =>
+      each.left.map(
+        (ref) => `${nameOf(ref, each)} is not rendered${each.isWhole ? "" : " so far, and is taken once it is"}`,
+      ),
+    ),
     Kept: counting((each) =>
       each.taken.flatMap(({ ref, isKept }) => (isKept ? `${nameOf(ref, each)} will outlive its instance` : [])),
     ),

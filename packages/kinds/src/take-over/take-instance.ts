@@ -21,7 +21,7 @@ import type { InstanceTakeOver } from "./plan-instance.ts";
 import type { TakeOver } from "./plan-take-over.ts";
 import { adoptedSpecAnnotation, adoptedSpecOf } from "./unseen-edit.ts";
 
-/** Resolves to the instance as it was last written, unless it is gone. */
+/** Resolves to the instance with its cleared status, unless it is gone. */
 export async function takeInstance(
   planned: InstanceTakeOver,
   takeOver: TakeOver,
@@ -56,14 +56,15 @@ export async function takeInstance(
   }
   for (const ref of planned.isWhole ? [] : planned.left)
     await changeObject(ref, writing, (live) => consentToAdoption(live, instance, writing));
-  await changeInstance((live) => clearStatus(live, crd, writing));
-  return changeInstance(async (live) => {
+  const cleared = await changeInstance((live) => clearStatus(live, crd, writing));
+  await changeInstance(async (live) => {
     const released = withoutFinalizers(live, [kroFinalizer, ...namedFinalizers]);
     // A finalizer that stays may stand for a clean-up that needs the children. Kubernetes collects them after it.
     if (live.metadata.deletionTimestamp && released.metadata.finalizers?.length === 0)
       await deleteChildren(planned, parent, writing);
     return writeMetadata(live, released, controllerFieldManager, writing);
   });
+  return cleared;
 }
 
 function isOrphaning({ metadata }: KubernetesObject): boolean {
