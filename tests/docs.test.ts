@@ -3,6 +3,8 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { renderKind } from "../packages/cli/src/testing.ts";
+import { specModule } from "../packages/inputs/src/import/spec-module.ts";
+import { crdOf } from "./take-over/old-objects.ts";
 
 const repository = resolve(import.meta.dirname, "..");
 const starter = "packages/cli/examples/platform";
@@ -45,6 +47,9 @@ beforeAll(() => {
   cpSync(join(repository, starter, "kinds/imports"), join(folder, "imports"), { recursive: true });
   const chart = 'export declare const Redis: import("slipway/core").HelmChartClass<Record<string, unknown>>;';
   writeFileSync(join(folder, "imports/redis.ts"), chart);
+  const properties = { image: { type: "string" }, storage: { type: "string", default: "1Gi" } };
+  for (const [name, text] of specModule("Notebook", [crdOf("Notebook", { type: "object", required: ["image"], properties })]))
+    writeFileSync(join(folder, "imports", name), text);
   errors = compile([...all, planted]);
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
