@@ -1,6 +1,10 @@
 import { spawn } from "node:child_process";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { ModuleRefusedError, TestbedError } from "./errors.ts";
+import { trimModule } from "./go-modules.ts";
 import type { Program } from "./programs.ts";
 
 export interface GoBuildOptions {
@@ -24,6 +28,17 @@ const SHOWN_LINES = 40;
  * @throws {TestbedError} when there is no Go, or it does not succeed; its own words are in the message.
  */
 export async function goBuild(program: Program, output: string, options: GoBuildOptions): Promise<void> {
+  if (program.omittedFiles.length === 0) return compile(program, output, options);
+  const scratch = await mkdtemp(join(tmpdir(), "slipway-go-"));
+  try {
+    const goMod = await trimModule(program, scratch, options.signal);
+    await compile({ ...program, buildFlags: [...program.buildFlags, `-modfile=${goMod}`] }, output, options);
+  } finally {
+    await rm(scratch, { recursive: true, force: true });
+  }
+}
+
+async function compile(program: Program, output: string, options: GoBuildOptions): Promise<void> {
   const { signal, onProgress } = options;
   signal.throwIfAborted();
   const child = spawn("go", ["build", "-v", ...program.buildFlags, "-o", output, program.package], {

@@ -9,9 +9,11 @@ export { ensureDebianPackages } from "./debian-packages.ts";
 export { ensureCondaPackages, ensureNodeJs, isOnPath, nodeVersions, unpackOnce } from "./downloads.ts";
 export { hasOnlyLoopback } from "./egress.ts";
 export { MachineLacksError, ModuleRefusedError, TestbedError } from "./errors.ts";
+export { installExternalSecrets } from "./external-secrets.ts";
 export { attachArgoCd, ensureRedis } from "./gitops/argo-cd.ts";
 export { attachKustomizeController } from "./gitops/flux.ts";
 export { serveGit } from "./gitops/git-server.ts";
+export { downloadModule } from "./go-modules.ts";
 export {
   ensureRelease,
   ensureScriptImages,

@@ -12,6 +12,7 @@ export type ProgramName =
   | "conformance"
   | "conformance-webhook"
   | "etcd"
+  | "external-secrets"
   | "go-operator"
   | "helm"
   | "helm-controller"
@@ -39,6 +40,8 @@ interface Recipe {
   readonly package: string;
   /** What of the folder is compiled: another text is another program. @default none, all of it is in modules */
   readonly sources?: readonly string[];
+  /** Files of the module whose code is left out, with all that only they import. @default none */
+  readonly omittedFiles?: readonly string[];
   /** Built only when it is named: it takes long, and a plain cluster does not need it. @default false */
   readonly isExtra?: boolean;
   /** Variables of the linker (`-X`) that make the program say its version. @default none */
@@ -87,6 +90,21 @@ const recipes: Readonly<Record<ProgramName, Recipe>> = {
     module: "github.com/cert-manager/cert-manager",
     package: "slipway.dev/testbed/cert-manager",
     sources: ["main.go"],
+    isExtra: true,
+  },
+  "external-secrets": {
+    folder: "external-secrets",
+    module: "github.com/external-secrets/external-secrets",
+    package: "slipway.dev/testbed/external-secrets",
+    sources: ["main.go"],
+    omittedFiles: [
+      // These would link the SDK of every cloud.
+      "pkg/generator/register/register.go",
+      "pkg/provider/register/register.go",
+      // The webhooks are not served, and do not compile with the controller-runtime that the other programs share.
+      "apis/externalsecrets/v1/externalsecret_webhook.go",
+      "apis/externalsecrets/v1/secretstore_webhook.go",
+    ],
     isExtra: true,
   },
   "kustomize-controller": flux("kustomize-controller"),
@@ -181,6 +199,7 @@ export interface Program {
   readonly folder: string;
   readonly module: string;
   readonly package: string;
+  readonly omittedFiles: readonly string[];
   readonly buildFlags: readonly string[];
   /** What every `go` command for this program needs. If go.mod names a toolchain, Go takes that one from the module proxy. */
   readonly goEnv: Readonly<Record<string, string>>;
@@ -206,14 +225,17 @@ export async function readProgram(name: ProgramName, platform: string): Promise<
     throw new TestbedError(`${join(folder, "go.mod")}: ${recipe.module} is not required there.`);
   const buildFlags = flagsOf(recipe, version);
   const toolchain = /^toolchain (\S+)$/m.exec(goMod.toString("utf8"))?.[1];
+  const { omittedFiles = [] } = recipe;
   const hash = createHash("sha256");
-  for (const part of [goMod, goSum, recipe.package, ...buildFlags, ...sources]) hash.update(part).update("\0");
+  for (const part of [goMod, goSum, recipe.package, ...buildFlags, ...sources, ...omittedFiles])
+    hash.update(part).update("\0");
   return {
     name,
     version,
     folder,
     module: recipe.module,
     package: recipe.package,
+    omittedFiles,
     buildFlags,
     goEnv: toolchain === undefined ? {} : { GOTOOLCHAIN: toolchain },
     cacheName: `${platform}-${name}-${version}-${hash.digest("hex").slice(0, 12)}`,

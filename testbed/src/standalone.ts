@@ -6,10 +6,10 @@ import { makeFolders } from "./cluster-files.ts";
 import { flags } from "./command-lines.ts";
 import { hasOnlyLoopback } from "./egress.ts";
 import { TestbedError } from "./errors.ts";
+import { downloadModule } from "./go-modules.ts";
 import { findFreePorts } from "./ports.ts";
 import { ensurePrograms } from "./program-cache.ts";
 import { type ProgramName, readProgram } from "./programs.ts";
-import { runProgram } from "./run-program.ts";
 import { isHealthy, Start } from "./start.ts";
 import { type RunningProgram, Supervisor } from "./supervisor.ts";
 
@@ -96,11 +96,7 @@ export async function superviseIsolated(name: ProgramName, launch: Launch): Prom
 
 /** Where Go keeps the source of a program's module. It is downloaded if it is missing. */
 export async function moduleFolder(name: ProgramName, signal?: AbortSignal): Promise<string> {
-  const { folder, module, goEnv } = await readProgram(name, `${process.platform}-${process.arch}`);
-  const downloaded: { Dir: string } = JSON.parse(
-    await runProgram("go", ["-C", folder, "mod", "download", "-json", module], { env: goEnv, signal }),
-  );
-  return downloaded.Dir;
+  return downloadModule(await readProgram(name, `${process.platform}-${process.arch}`), signal);
 }
 
 export async function installDefinitions(start: Start, kubeconfig: string, path: string): Promise<void> {
