@@ -108,6 +108,8 @@ test.for<[string, JsonObject, string, JsonObject?]>([
   ["Certificate.cert-manager.io", {}, "waiting: cert-manager has not reported on it yet"],
   ["Certificate.cert-manager.io", conditions("Ready=True", "Issuing=True"), "ready: Resource is Ready"],
   ["Certificate.cert-manager.io", conditions("Ready=False", "Issuing=False//no CA"), "waiting: Issuing=False: no CA"],
+  ["ExternalSecret.external-secrets.io", {}, "waiting: External Secrets has not reported on it yet"],
+  ["ExternalSecret.external-secrets.io", conditions("Ready=True"), "ready: Resource is Ready"],
   ["HTTPRoute.gateway.networking.k8s.io", {}, unconfirmed],
   ["GatewayClass.gateway.networking.k8s.io", conditions("Accepted=Unknown"), "waiting: Accepted=Unknown"],
   [application, drifted, "ready: Healthy, OutOfSync"],

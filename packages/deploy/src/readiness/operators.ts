@@ -158,6 +158,7 @@ const operators: readonly (readonly [Matcher, Rule])[] = [
   [kinds("postgresql.cnpg.io", "Database", "Publication", "Subscription"), postgresObject],
   [kinds("cert-manager.io", "Certificate"), certificate],
   [kinds("cert-manager.io", "CertificateRequest", "ClusterIssuer", "Issuer"), requires("cert-manager", "Ready")],
+  [kinds("external-secrets.io", "ExternalSecret"), requires("External Secrets", "Ready")],
   [kinds("gateway.networking.k8s.io", "Gateway"), gateway],
   [kinds("gateway.networking.k8s.io", "GatewayClass"), requires("the gateway's controller", "Accepted")],
   [kinds("argoproj.io", "Application"), argoApplication],
