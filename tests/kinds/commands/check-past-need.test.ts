@@ -1,5 +1,5 @@
 /** What `check` and `kinds render` do about code that only a cluster would let a render reach. */
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { main } from "@slipway/cli";
 import { readInput } from "@slipway/inputs";
 import { expect, test, vi } from "vitest";
@@ -108,6 +108,18 @@ test("a nested kind and a Service need no stand-in", async () => {
   );
   kind("inner.ts", "Inner", `return { id: ${address} };`);
   expect(await check(".")).toMatch(/^1 warning: .*envFrm/);
+});
+
+test("a Namespace needs no stand-in", async () => {
+  const { check, cwd } = project("");
+  folder.kind(
+    join(basename(cwd), "thing.ts"),
+    `scope: "Cluster", creates: ["namespaces"], render(chart, { observed }) {
+      const home = new ApiObject(chart, "home", { apiVersion: "v1", kind: "Namespace" });
+      need(observed(home)?.status.phase, "its Namespace"); }`,
+    'import { need } from "slipway/kinds";',
+  );
+  expect(await check("--all-kinds")).toMatch(clean);
 });
 
 test.for([

@@ -135,6 +135,7 @@ function typeOf(object: JsonObject): string {
 /** The kinds that need no stand-in, and what an API server does to them. */
 const serverSteps = new Map<string, (object: JsonObject, serial: number) => JsonObject>([
   ["/ConfigMap", (object) => object],
+  ["/Namespace", (namespace) => ({ ...namespace, status: { phase: "Active" } })],
   ["/Secret", withEncodedData],
   ["/Service", withAddress],
 ]);
