@@ -19,6 +19,7 @@ import {
   veleroPrograms,
 } from "../../testbed/src/index.ts";
 import { ensureCheckout, releases } from "../../tests/compat/releases.ts";
+import { ensureQueueDefinition } from "../../tests/examples/ack.ts";
 import { chromiumPath } from "../chromium.mjs";
 import { compileTestbed } from "../compile-testbed.mjs";
 import { ensureBuilt, ensureInstalled, root } from "../setup.mjs";
@@ -107,6 +108,8 @@ const setUps = {
     await ensureCloudNativePgImages(signal);
   }),
   "kube-router": building("kube-router"),
+  "external-secrets": buildingOperator("external-secrets"),
+  "ack-definition": providingNothing(ensureQueueDefinition),
   velero: building(...veleroPrograms),
   "kustomize-controller": buildingOperator("kustomize-controller"),
   "argo-cd": providingNothing((signal) => Promise.all([buildingOperator("argo-cd")(signal), ensureRedis(signal)])),

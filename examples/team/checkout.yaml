@@ -1,0 +1,6 @@
+apiVersion: acme.example/v1
+kind: Team
+metadata: { name: checkout }
+spec:
+  developers: [checkout-developers]
+  viewers: [support]
