@@ -32,8 +32,11 @@ async function start() {
     expect(result.isRefused, `${text}\n${result.output}`).toBe(isRefused);
     return result.output;
   };
+  /** Leaves out the records of the sets that publish the kinds. */
   const list = async (resources: string): Promise<Live[]> =>
-    JSON.parse(await cluster.run(["get", resources, "-o=json", "--show-managed-fields"])).items;
+    JSON.parse(await cluster.run(["get", resources, "-o=json", "--show-managed-fields"])).items.filter(
+      ({ metadata }: Live) => !metadata.name?.startsWith("slipway-"),
+    );
   const apply = (input: string) => cluster.run(["apply", "-f", "-"], { input });
   const order = (kind: string, specs: object[], first = 1) => {
     const items = specs.map((spec, index) => ({
