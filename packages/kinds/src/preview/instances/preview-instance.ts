@@ -27,6 +27,7 @@ import {
 } from "./describe-plan.ts";
 import { findInstanceEffects } from "./find-effects.ts";
 import { findResourceRequests } from "./find-resource-requests.ts";
+import { findHiddenRenames } from "./hidden-renames.ts";
 import { findNewHookNames } from "./new-hook-names.ts";
 import type { InstancePreview, InstancePreviewOptions, PreviewAttempt, PreviewFailure } from "./preview.ts";
 import { previewNested } from "./preview-nested.ts";
@@ -100,8 +101,8 @@ async function preview(
   // The rows of a plan show each image themselves.
   const isRisk = ({ topic, reason }: PlannedConsequence): boolean =>
     (topic === "Data" || topic === "Interruptions") && reason !== "ImageChanged";
-  const absent = await findMissingClasses(plan, context, above);
-  const risks = [...describeJudgedConsequences(plan.costs, [], secrets), ...absent]
+  const doubts = [...(await findMissingClasses(plan, context, above)), ...(await findHiddenRenames(plan, context))];
+  const risks = [...describeJudgedConsequences(plan.costs, [], secrets), ...doubts]
     .filter(isRisk)
     .map(({ text }) => text);
   const warnings = [
@@ -130,7 +131,7 @@ async function preview(
       isNew: isReady && availability === "free" && !predatesMark && !(live && uniqueValuesOf(live).includes(value)),
       isDuplicate: availability === "duplicate",
     })),
-    ...withData([...consequences, ...absent, ...nested.consequences]),
+    ...withData([...consequences, ...doubts, ...nested.consequences]),
     ...(allHooks.length > 0 && { hooks: allHooks, newHooks: await findNewHookNames(hooks, plan, context) }),
     ...(warnings.length > 0 && { warnings }),
     ...(waits !== undefined && { waits: secrets.mask(waits) }),
