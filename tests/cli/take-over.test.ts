@@ -119,6 +119,13 @@ describe("a take-over is refused", async () => {
     expect(await look(1, "adopt", old.module())).toContain(says);
   });
 
+  test("unless the author accepts an instance's differences", async () => {
+    const shop = old.ref(old.kind, "shop");
+    await old.set(shop, "/metadata/annotations", { "slipway/adopted-generation": "edited" });
+    onTestFinished(async () => void (await old.set(shop, "/metadata/annotations", {})));
+    expect(await look(0, "plan", old.module("children[0].spec.replicas = 0"), "--adopt")).toContain("Edited:");
+  });
+
   test("if a rendered object is not the instance's, until somebody consents", async () => {
     const claim = old.ref("PersistentVolumeClaim", "shop");
     await old.set(claim, "/metadata/ownerReferences", []);
@@ -165,6 +172,55 @@ test("an edit that the kind cannot render refuses nothing, and the children are 
     spec: before?.spec,
   });
   expect((await old.get("Secret", "shop"))?.data.password).toBe(btoa(password));
+});
+
+test.for(["kro", "operator"] as const)(
+  "nested kinds of %s move together, and a deleted tree leaves only its claim",
+  async (controller) => {
+    const [inner, outer] = [await oldKind(cluster, controller), await oldKind(cluster, controller)];
+    const { namespace } = inner;
+    for (const name of ["same", "deleted"]) {
+      await inner.install(name, await outer.order(name, { namespace, finalizers: [inner.finalizer] }));
+    }
+    await client.delete({ ...outer.ref(outer.kind, "deleted"), namespace });
+    const before = await inner.get("Deployment", "same");
+    const nesting = folder.kind(
+      "outer.ts",
+      `kind: "${outer.kind}", creates: ["${inner.crd.name}"],
+    render(chart, { name, spec }) {
+      if (name === "deleted") throw new Error("this render shows no child");
+      new ApiObject(chart, "inner", { apiVersion: "acme.example/v1", kind: "${inner.kind}", metadata: { name }, spec });
+    }`,
+    );
+    expect(await look(1, "adopt", inner.module())).toContain(`Take over ${outer.crd.name} first`);
+    await run(0, "adopt", inner.module(), nesting, "--set", namespace, "--remove-finalizer=acme.example/clean-up");
+    await inner.allReady();
+    expect(await inner.get("Deployment", "same")).toMatchObject({
+      metadata: { uid: before?.metadata.uid },
+      spec: before?.spec,
+    });
+    const left = (await inner.list(inner.kind, "Deployment", "PersistentVolumeClaim")).filter(
+      ({ metadata }) => metadata.name === "deleted",
+    );
+    expect(left.map(({ kind, metadata }) => [kind, metadata.deletionTimestamp])).toEqual([
+      ["PersistentVolumeClaim", undefined],
+    ]);
+  },
+);
+
+test("a kind may bring a new version, and an edit at the last moment still gets its hooks", async () => {
+  const old = await oldKind(cluster, "operator");
+  for (const name of ["same", "late"]) await old.install(name);
+  await old.set(old.crd, "/spec/versions/0/subresources", {});
+  front.handle = async (request) => {
+    if (request.method === "PATCH" && /customresourcedefinitions(?!.*dryRun)/.test(request.url))
+      await old.set(old.ref(old.kind, "late"), "/spec/image", "web:2");
+    return handle(request);
+  };
+  await run(0, "adopt", old.module("", 'apiVersion: "acme.example/v2", formerVersions: ["v1"],'));
+  front.handle = handle;
+  await old.allReady();
+  expect((await old.list("Job")).map(({ metadata }) => metadata.name)).toEqual(["late-pre-upgrade"]);
 });
 
 test("an imported spec is served exactly as the old CRD had it", async () => {

@@ -189,7 +189,7 @@ describe.runIf(hasOnlyLoopback())("take-overs (need `npm run test:long -- kro`)"
     expect(await sh("kubectl get configmap ledger-2-backup ledger-51-backup -o jsonpath={..data.spec}")).toBe(
       '{"image":"ledger:2"} {"image":"ledger:1"}',
     );
-    await place.write({ "ledger.ts": module.replace("data: {", '$& format: "2",') });
+    await place.write({ "ledger.ts": module.replace(" data: {", '$& format: "2",') });
     expect(await sh("slipway apply ledger.ts --yes")).toMatch(/wave 1\b.*wave 3\b/is);
     await sh("kubectl delete ledger ledger-4");
     await expect.poll(() => named("ledgers,configmaps", /\/ledger-[34]\b/), patience).toEqual([]);

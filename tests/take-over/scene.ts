@@ -24,17 +24,23 @@ export async function oldKind(
     (await Promise.all(kinds.map((each) => client.list(ref(each), { namespace })))).flatMap(
       ({ items }) => items as Live[],
     );
-  const order = (name: string, more: JsonObject = {}) =>
-    client.create({
-      apiVersion: "acme.example/v1",
-      kind,
-      metadata: { name, namespace, ...more },
-      spec: { image: "web:1" },
-    });
-  const addChild = ({ apiVersion, metadata: { name = "", uid = "" } }: KubernetesObject, child: KubernetesObject) => {
+  const finalizer = controller === "kro" ? "kro.run/finalizer" : "acme.example/clean-up";
+  const manifestOf = (name: string, more: JsonObject = {}) => ({
+    apiVersion: "acme.example/v1",
+    kind,
+    metadata: { name, namespace, ...more },
+    spec: { image: "web:1" },
+  });
+  const order = (name: string, more?: JsonObject) => client.create(manifestOf(name, more));
+  const addChild = (
+    { apiVersion, kind, metadata: { name = "", uid = "" } }: KubernetesObject,
+    child: KubernetesObject,
+  ) => {
     const labels = {
       "kro.run/instance-id": uid,
       "kro.run/instance-name": name,
+      "kro.run/instance-kind": kind,
+      "kro.run/instance-group": "acme.example",
       "applyset.kubernetes.io/part-of": "a",
       "app.kubernetes.io/managed-by": "kro",
     };
@@ -52,13 +58,12 @@ export async function oldKind(
   const set = (target: Parameters<typeof client.patch>[0], path: string, value: JsonValue) =>
     client.patch(target, [{ op: "add", path, value }]);
   return {
-    ...{ kind, namespace, crd, ref, list, order, addChild, set },
+    ...{ kind, namespace, finalizer, crd, ref, list, order, addChild, set },
     get: (of: string, name: string) => client.get(ref(of, name)) as Promise<Live | undefined>,
     /** Adds an instance that the old controller has installed. */
-    async install(name: string) {
-      const instance = await order(name, {
-        finalizers: [controller === "kro" ? "kro.run/finalizer" : "acme.example/clean-up"],
-      });
+    async install(name: string, outer?: KubernetesObject) {
+      const instance = outer ? await addChild(outer, manifestOf(name)) : await order(name);
+      await set(refOf(instance), "/metadata/finalizers", [finalizer]);
       for (const child of childrenOf(name, "web:1", password)) await addChild(instance, child);
       const conditions = ["Ready", "Synced"].map((type) => ({ type, status: "True", observedGeneration: 1 }));
       return set({ ...refOf(instance), subresource: "status" }, "/status", {

@@ -10,7 +10,8 @@ const examples = `
 The state before the adoption becomes a revision, to which slipway rollback returns.
 
 A kind module takes over the CRD of its name from kro or an operator, with all instances and
-their children. That has no way back, so begin with: slipway plan web-app.ts --adopt
+their children. All kinds of that input are published. There is no way back, so begin with:
+  slipway plan web-app.ts --adopt
 
 Examples:
   helm get values shop -n shop -o yaml > values.yaml

@@ -150,7 +150,9 @@ export async function previewKinds(
   if (takeOvers.length > 0 && !hasOnlyKinds(compiled))
     throw usage("an input that takes over a CRD can have only kinds. Apply its other objects by themselves.");
   if (takeOvers.length === 0 && adoption?.namedFinalizers.length)
-    host.stderr.write("warning: --remove-finalizer has no effect, because no CRD is left to take over.\n");
+    host.stderr.write(
+      "warning: --remove-finalizer has no effect, because no CRD is left to take over. Remove the finalizer from each instance with kubectl edit.\n",
+    );
   // The first revision of a kind has no waves.
   const inWaves = previewed.filter(({ takeOver }) => takeOver === undefined);
   const { ordered, schedules, notes, proof = [] } = await previewRelease(inWaves, lister, host.server.now(), signal);

@@ -35,21 +35,31 @@ export function withPublishing(
 }
 
 export function formatTakeOver({ definition, facts }: TakeOver): string {
-  const rows = Object.entries(facts).flatMap(([heading, lines]) =>
-    lines.map((line, index) => [index === 0 ? `  ${heading}:` : "", printable(line)]),
+  const rows = Object.entries(facts).flatMap(([topic, lines]) =>
+    lines.map((line, index) => [index === 0 ? `  ${headingOf(topic)}:` : "", printable(line)]),
   );
   return rows.length === 0 ? "" : ["", `Take-over of ${definition.spec.kind}`, ...alignColumns(rows), ""].join("\n");
+}
+
+/** `leftAlone` is printed as `Left alone`. */
+function headingOf(topic: string): string {
+  return topic.charAt(0).toUpperCase() + topic.slice(1).replace(/[A-Z]/g, " $&").toLowerCase();
 }
 
 /** The end of a plan. While the kind is refused it has no other step, so that nobody stops the old controller too early. */
 export function formatNextSteps(takeOvers: readonly TakeOver[], isRefused: boolean, { isPlan }: Adoption): string {
   const required = takeOvers.flatMap(({ requiredSteps }) => requiredSteps);
-  if (takeOvers.length === 0 || (!isPlan && (isRefused || required.length === 0))) return "";
+  const advised = takeOvers.flatMap(({ advisedSteps }) => advisedSteps);
+  if (takeOvers.length === 0 || (!isPlan && isRefused)) return "";
+  if (!isPlan && required.length === 0)
+    return ["", "No command takes a take-over back.", ...new Set(advised.map(({ text }) => printable(text))), ""].join(
+      "\n",
+    );
   if (isRefused)
     return "\nNext step: correct the kind, and plan again. Leave the old controller running until the plan passes.\n";
   const steps: TakeOver["requiredSteps"] = [
     ...required,
-    ...takeOvers.flatMap(({ advisedSteps }) => advisedSteps),
+    ...advised,
     { text: 'Run "slipway adopt" with the same input.' },
   ];
   const lines = steps.flatMap(({ text, command }, index) => [

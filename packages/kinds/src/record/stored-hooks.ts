@@ -6,6 +6,7 @@
 import { type JsonObject, type KubernetesObject, numberAt, SlipwayError, textAt, textsAt } from "@slipway/objects";
 import { isHookEvent } from "@slipway/objects/facts";
 import { jsonAnnotationOf, jsonObjectIn } from "../definition/rollout-record.ts";
+import { isEditedSinceAdopted } from "./adopted-generation.ts";
 import { emptyHookRecord, type HookRecord, hookPhaseOwing } from "./hook-record.ts";
 import { restoredRecordOf } from "./instance-record.ts";
 
@@ -38,7 +39,13 @@ export function storedHooksOf(instance: KubernetesObject): StoredHooks {
   }
   // An instance that has run without hooks is installed, and any input with hooks differs from what it had.
   const hasRun = numberAt(instance, "status", "reconciled", "generation") !== undefined;
-  return { serial: 0, record: hasRun ? { ...emptyHookRecord, input: "none" } : undefined };
+  const isEdited = isEditedSinceAdopted(instance);
+  if (hasRun || isEdited) return { serial: 0, record: { ...emptyHookRecord, input: "none" } };
+  // One that another controller has installed owes nothing until it is edited.
+  return {
+    serial: 0,
+    record: isEdited === false ? { ...emptyHookRecord, inherited: { isSettling: true } } : undefined,
+  };
 }
 
 /** The stored fields that are still true after a restore. */

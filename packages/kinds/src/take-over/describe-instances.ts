@@ -3,14 +3,14 @@ import { shortName } from "@slipway/deploy/engine";
 import { formatReference, type ObjectRef, objectsAt, textAt } from "@slipway/objects";
 import { foldTexts, groupBy, shellWord } from "@slipway/objects/facts";
 import { countInstances, listSome } from "../definition/names.ts";
-import { suspendAnnotation } from "./kro.ts";
+import { kroParentKindOf, suspendAnnotation } from "./kro.ts";
 import type { InstanceTakeOver } from "./plan-instance.ts";
 
-/** Lines by their headings. */
+/** Sentences by their topics, which are also the keys of `-o json`. */
 export type TakeOverFacts = Readonly<Record<string, readonly string[]>>;
 
-/** The finalizers that Kubernetes itself removes. */
-const ownOfKubernetes = /^(?:orphan|foregroundDeletion)$/;
+/** The finalizers that Kubernetes or the controller removes. */
+const attended = /^(?:orphan$|foregroundDeletion$|slipway\/)/;
 
 export function describeInstances(all: readonly InstanceTakeOver[], finalizers: readonly string[]): TakeOverFacts {
   const naming = (isMeant: (each: InstanceTakeOver) => boolean, words: string): readonly string[] => {
@@ -25,43 +25,51 @@ export function describeInstances(all: readonly InstanceTakeOver[], finalizers: 
     ref.namespace === instance.metadata.namespace ? shortName(ref) : formatReference(ref);
   const children = all.flatMap(({ taken }) => taken).length;
   return {
-    Taken: [`the CRD, ${countInstances(all.length)} and ${children} ${children === 1 ? "child" : "children"}`],
-    Edited: naming(
+    taken: [`the CRD, ${countInstances(all.length)} and ${children} ${children === 1 ? "child" : "children"}`],
+    edited: naming(
       ({ state }) => state === "edited",
       "the old controller has not applied the last edit, and the kind will",
     ),
-    New: naming(({ state }) => state === "ordered", "no child was found, so the kind installs it"),
-    Deleted: [
+    new: naming(({ state }) => state === "ordered", "no child was found, so the kind installs it"),
+    deleted: [
       ...naming(({ state }) => state === "deleted", "it is being deleted, and its children go with it"),
       ...naming(
         ({ state, hookEvents }) => state === "deleted" && hookEvents.some((event) => event.endsWith("-delete")),
         "the kind's delete hooks do not run",
       ),
     ],
-    Suspended: naming(
+    suspended: naming(
       ({ instance: { metadata } }) => suspendAnnotation in { ...metadata.labels, ...metadata.annotations },
       `${suspendAnnotation} will have no effect; the annotation slipway/paused pauses an instance`,
     ),
-    "Left alone": counting((each) =>
-      each.left.map(
-        (ref) => `${nameOf(ref, each)} is not rendered${each.isWhole ? "" : " so far, and is taken once it is"}`,
-      ),
-    ),
-    Kept: counting((each) =>
+    leftAlone: counting((each) => each.left.map((ref) => `${nameOf(ref, each)} ${whyLeft(each)}`)),
+    kept: counting((each) =>
       each.taken.flatMap(({ ref, isKept }) => (isKept ? `${nameOf(ref, each)} will outlive its instance` : [])),
     ),
-    Finalizers: describeFinalizers(all, finalizers),
+    nested: counting(({ instance }) => {
+      const outer =
+        kroParentKindOf(instance) ?? instance.metadata.ownerReferences?.find(({ controller }) => controller);
+      return outer
+        ? [`${outer.kind} nests this kind, and would change its children at once if it reads a status that is lost`]
+        : [];
+    }),
+    finalizers: describeFinalizers(all, finalizers),
   };
+}
+
+function whyLeft({ state, isWhole }: InstanceTakeOver): string {
+  if (!isWhole && state !== "deleted") return "is not rendered so far, and is taken once it is";
+  return state === "edited" ? "is not rendered; if the edit has dropped it, delete it yourself" : "is not rendered";
 }
 
 function describeFinalizers(all: readonly InstanceTakeOver[], removed: readonly string[]): readonly string[] {
   const present = all
     .flatMap(({ instance }) => instance.metadata.finalizers ?? [])
-    .filter((name) => !ownOfKubernetes.test(name));
+    .filter((name) => !attended.test(name));
   return [...groupBy(present, (name) => name)].map(([name, { length }]) =>
     removed.includes(name)
       ? `${name} is removed from ${countInstances(length)}`
-      : `${name} stays on ${countInstances(length)}, whose deletion waits for it. If it is the old controller's, and you can do without its clean-up, pass --remove-finalizer ${shellWord(name)}`,
+      : `${name} stays on ${countInstances(length)}, whose deletion waits for it. If it is the old controller's, and you can do without its clean-up, pass --remove-finalizer ${shellWord(name)} to the run that takes the kind over`,
   );
 }
 

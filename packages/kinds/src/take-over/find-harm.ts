@@ -1,6 +1,6 @@
 /** The rule that a take-over disturbs nothing. A first revision has no waves, so its changes would reach all tenants at once. */
 import { holdsData, shortName } from "@slipway/deploy/engine";
-import { builtInScope, type ObjectRef } from "@slipway/objects";
+import { builtInScope, type Difference, objectAt, type ObjectRef } from "@slipway/objects";
 import { isWorkload } from "@slipway/objects/facts";
 import type { AdoptedChild } from "../preview/describe-adoption.ts";
 
@@ -22,7 +22,7 @@ export function findHarm(changes: readonly AdoptedChild[], left: readonly Object
 }
 
 function harmOf(
-  { action, ref, differences, restarts, lostValues }: AdoptedChild,
+  { action, ref, differences, restarts, lostValues, losesKeepMark }: AdoptedChild,
   left: readonly ObjectRef[],
 ): string | undefined {
   if (action === "delete") return "would be deleted";
@@ -32,12 +32,24 @@ function harmOf(
     const mayRunOrStore = isWorkload(ref) || holdsData(ref) || builtInScope(ref) === undefined;
     return former && mayRunOrStore ? `would replace ${shortName(former)}` : undefined;
   }
+  if (losesKeepMark) return "would lose the mark that keeps it";
+  const isCustom = builtInScope(ref) === undefined;
+  if ((isCustom || ref.kind === "Service") && differences.some(replacesSetting))
+    return "would lose the value of an annotation, for which a cloud may replace it";
   const content = differences.filter(({ path }) => !/^metadata\b/.test(path));
   if (content.length === 0) return undefined;
   if (restarts || ref.kind === "Pod") return "would restart";
   if (lostValues.length > 0) return `would lose the value of ${lostValues.join(", ")}`;
-  if (builtInScope(ref) === undefined) return "would change, for which its controller may restart pods";
+  if (isCustom) return "would change, for which its controller may restart pods";
   const replicas = content.find(({ path }) => path === "spec.replicas");
   if (replicas?.change === "changed" && Number(replicas.after) < Number(replicas.before)) return "would lose pods";
   return ref.kind === "Service" ? "would change, which can cut its clients off" : undefined;
+}
+
+/** Whether an annotation changes or goes, other than those with which an operator notices its own changes. */
+function replacesSetting(difference: Difference): boolean {
+  const { path } = difference;
+  if (!path.startsWith("metadata.annotations") || !("before" in difference)) return false;
+  const keys = path === "metadata.annotations" ? Object.keys(objectAt(difference.before)) : [path];
+  return keys.some((key) => !/last-applied|hash|checksum/.test(key));
 }

@@ -1,7 +1,7 @@
 /** Finds who still owns a CRD or its instances, and says how to make each let go. A deleted CRD takes all instances with it. */
 import { customResourceDefinitions } from "@slipway/controller/kinds";
 import { markOf, ownerOf, trackerOf } from "@slipway/deploy/internal";
-import { type KubernetesObject, objectsAt, textAt, textsAt } from "@slipway/objects";
+import { type GroupKind, groupOf, type KubernetesObject, objectsAt, textAt, textsAt } from "@slipway/objects";
 import type { KindSpec } from "../definition/kind-definition.ts";
 import { resourceNameOf, resourceOf } from "../instances/cache/resources.ts";
 import { ifForbidden } from "../instances/cluster/faults.ts";
@@ -81,13 +81,22 @@ function stepsToLeaveTool(crd: KubernetesObject): readonly Step[] {
   return [...leave, { text: `Then remove the mark of ${tool}.`, command: forget }];
 }
 
-/** Asks for the kinds of kro that nest these instances to move first. `moving` has the names of those in the same input. */
+/** The kind that nests an instance, if the same controller serves it. An operator's kinds share their group. */
+function outerKindOf(instance: KubernetesObject): GroupKind | undefined {
+  const group = groupOf(instance.apiVersion);
+  const owner = instance.metadata.ownerReferences?.find(
+    (each) => each.controller && groupOf(each.apiVersion) === group,
+  );
+  return owner ? { group, kind: owner.kind } : kroParentKindOf(instance);
+}
+
+/** Asks for the kinds that nest these instances to move first. `moving` has the names of those in the same input. */
 export async function stepsForOuterKinds(
   instances: readonly KubernetesObject[],
   moving: readonly string[],
   { client, kinds, signal }: Access,
 ): Promise<readonly Step[]> {
-  const outer = instances.flatMap((each) => kroParentKindOf(each) ?? []).map((each) => resourceNameOf(each, kinds));
+  const outer = instances.flatMap((each) => outerKindOf(each) ?? []).map((each) => resourceNameOf(each, kinds));
   const steps: Step[] = [];
   for (const name of new Set(outer.filter((each) => each !== "" && !moving.includes(each)))) {
     if (isForeignCrd(await client.get({ ...customResourceDefinitions, namespace: "", name }, { signal })))

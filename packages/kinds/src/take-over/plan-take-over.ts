@@ -29,6 +29,7 @@ import {
 } from "./former-owners.ts";
 import { isOfKro, kroFinalizer } from "./kro.ts";
 import { type InstanceTakeOver, planInstance } from "./plan-instance.ts";
+import { lastWriteMsOf } from "./unseen-edit.ts";
 
 export interface TakeOver {
   readonly definition: KindDefinition;
@@ -40,7 +41,7 @@ export interface TakeOver {
   /** The steps of which nobody can tell whether they are done. */
   readonly advisedSteps: readonly Step[];
   readonly instances: readonly InstanceTakeOver[];
-  /** The finalizers that go from the instances, beside kro's, and from their children. */
+  /** The finalizers that go from the instances, beside kro's, and from their built-in children. */
   readonly namedFinalizers: readonly string[];
 }
 
@@ -96,10 +97,10 @@ export async function planTakeOver(
     },
     facts: {
       ...describeInstances(instances, [kroFinalizer, ...namedFinalizers]),
-      "Not searched":
+      notSearched:
         unsearched.length === 0 ? [] : [`${listSome(unsearched)} cannot be listed, and may have more children`],
-      Lost: [...findLostFeatures(spec, crd), ...describeLostConditions(instances)],
-      Rights: hasTenantRoles
+      lost: [...findLostFeatures(spec, crd), ...describeLostConditions(instances)],
+      rights: hasTenantRoles
         ? [
             `tenants with the role admin or edit may write ${name}, and with view read them, unless you set tenantRoles: false`,
           ]
@@ -130,7 +131,9 @@ async function planInstances(
   const children = await findChildren(stored, definition, options);
   const state = stateAfterPublishing(definition, undefined, revision, crd, kinds);
   await using kind = await openKind(state, { client, renderer, signal, watches: "nothing" });
-  const planning = { kind, revision, reader: readingOnce(client), hasStatusSubresource: hasStatusSubresource(crd) };
+  const lastWriteMs = stored.reduce((last, each) => Math.max(last, lastWriteMsOf(each, children.of(each))), 0);
+  const old = { hasStatusSubresource: hasStatusSubresource(crd), lastWriteMs };
+  const planning = { kind, revision, reader: readingOnce(client), old };
   let done = 0;
   const instances = await mapBounded(stored, 8, async (instance) => {
     const planned = await planInstance(instance, children.of(instance), planning);

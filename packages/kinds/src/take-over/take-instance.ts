@@ -5,90 +5,109 @@
 import { hasReason } from "@slipway/controller";
 import { deleteObject, type Parent } from "@slipway/deploy/engine";
 import { adoptionManager, giveOwner } from "@slipway/deploy/internal";
-import { jsonEquals, type KubernetesObject, objectAt } from "@slipway/objects";
+import { builtInScope, jsonEquals, type KubernetesObject, objectAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isBeyondNamespace, isOwnedBy, managedFieldsOf, metadataPatch, withoutField } from "@slipway/objects/facts";
 import { controllerFieldManager } from "../definition/names.ts";
+import { childrenFinalizer } from "../instances/deletion/delete-instance.ts";
 import { changeObject, saveSeeds, type Writing, writeMetadata } from "../operations/adoption-writes.ts";
+import { adoptedGenerationAnnotation, formatAdoptedGeneration } from "../record/adopted-generation.ts";
 import { adoptionAnnotation, adoptionMarkOf, asAdopted, formerControllersOf } from "../record/adoption-marks.ts";
-import { emptyHookRecord } from "../record/hook-record.ts";
 import { instanceAsParent } from "../record/parent.ts";
-import { formatStoredHooks, hookRecordAnnotation } from "../record/stored-hooks.ts";
 import { clearedStatusOf, hasStatusSubresource } from "./compare-crd.ts";
 import { belongsTo } from "./find-children.ts";
 import { kroFinalizer, withoutKroChildMarks, withoutKroMarks } from "./kro.ts";
 import type { InstanceTakeOver } from "./plan-instance.ts";
 import type { TakeOver } from "./plan-take-over.ts";
-import { adoptedSpecAnnotation, adoptedSpecOf } from "./unseen-edit.ts";
 
-/** Resolves to the instance with its cleared status, unless it is gone. */
+/** Takes an instance's children, and clears its status. Resolves to the instance, unless it is gone. */
 export async function takeInstance(
   planned: InstanceTakeOver,
-  takeOver: TakeOver,
+  { crd, namedFinalizers }: TakeOver,
   writing: Writing,
 ): Promise<KubernetesObject | undefined> {
   const { instance, seeds, taken } = planned;
-  const { crd, namedFinalizers } = takeOver;
   const parent = instanceAsParent(instance, crd.metadata.name ?? "");
-  const changeInstance = async (
-    write: (live: KubernetesObject) => Promise<KubernetesObject>,
-  ): Promise<KubernetesObject | undefined> => {
-    let written: KubernetesObject | undefined;
-    await changeObject(refOf(instance), writing, async (live) => {
-      if (live.metadata.uid === instance.metadata.uid) written = await write(live);
-    });
-    return written;
-  };
-
-  // Without its instance, a child that gets an owner reference would be collected at once.
-  const noted = await changeInstance((live) =>
-    writeMetadata(live, withNotes(withoutKroMarks(live), planned), controllerFieldManager, writing),
+  const noted = await changeInstance(instance, writing, (live) =>
+    writeMetadata(live, withAdoptedGeneration(withoutKroMarks(live), planned, crd), controllerFieldManager, writing),
   );
+  // Without its instance, a child that gets an owner reference would be collected at once.
   if (noted === undefined) return undefined;
   if (seeds && (planned.state !== "deleted" || taken.some(({ isKept }) => isKept))) await saveSeeds(seeds, [], writing);
   for (const { ref, isKept } of taken) {
-    const outlives = isKept || isOrphaning(noted);
-    await changeObject(
-      ref,
-      writing,
-      async (live) => belongsTo(parent, live) && takeChild(live, parent, { outlives, namedFinalizers }, writing),
-    );
+    // A custom resource may be an instance whose own children are not taken yet, so it keeps its finalizers.
+    const how = {
+      outlives: isKept || isOrphaning(noted),
+      namedFinalizers: builtInScope(ref) === undefined ? [] : namedFinalizers,
+    };
+    await changeObject(ref, writing, async (live) => belongsTo(parent, live) && takeChild(live, parent, how, writing));
   }
-  for (const ref of planned.isWhole ? [] : planned.left)
+  for (const ref of planned.isWhole || planned.state === "deleted" ? [] : planned.left)
     await changeObject(ref, writing, (live) => consentToAdoption(live, instance, writing));
-  const cleared = await changeInstance((live) => clearStatus(live, crd, writing));
-  await changeInstance(async (live) => {
-    const released = withoutFinalizers(live, [kroFinalizer, ...namedFinalizers]);
+  return changeInstance(instance, writing, (live) => clearStatus(live, crd, writing));
+}
+
+/** Removes the old controller's finalizers. A deleted instance loses its children first. */
+export async function releaseInstance(
+  planned: InstanceTakeOver,
+  { crd, namedFinalizers }: TakeOver,
+  writing: Writing,
+): Promise<void> {
+  const { instance, taken } = planned;
+  const hasUncollected =
+    instance.metadata.namespace !== undefined && taken.some(({ ref, isKept }) => !isKept && ref.namespace === "");
+  await changeInstance(instance, writing, async (live) => {
+    const { metadata } = withoutFinalizers(live, [kroFinalizer, ...namedFinalizers]);
+    const finalizers = new Set(metadata.finalizers);
+    if (!metadata.deletionTimestamp && hasUncollected) finalizers.add(childrenFinalizer);
     // A finalizer that stays may stand for a clean-up that needs the children. Kubernetes collects them after it.
-    if (live.metadata.deletionTimestamp && released.metadata.finalizers?.length === 0)
-      await deleteChildren(planned, parent, writing);
-    return writeMetadata(live, released, controllerFieldManager, writing);
+    if (metadata.deletionTimestamp && finalizers.size === 0)
+      await deleteChildren(planned, instanceAsParent(instance, crd.metadata.name ?? ""), writing);
+    return writeMetadata(
+      live,
+      { ...live, metadata: { ...metadata, finalizers: [...finalizers] } },
+      controllerFieldManager,
+      writing,
+    );
   });
-  return cleared;
+}
+
+/** Writes an instance's present state, unless it is gone or another one has its name. */
+async function changeInstance(
+  instance: KubernetesObject,
+  writing: Writing,
+  write: (live: KubernetesObject) => Promise<KubernetesObject>,
+): Promise<KubernetesObject | undefined> {
+  let written: KubernetesObject | undefined;
+  await changeObject(refOf(instance), writing, async (live) => {
+    if (live.metadata.uid === instance.metadata.uid) written = await write(live);
+  });
+  return written;
 }
 
 function isOrphaning({ metadata }: KubernetesObject): boolean {
   return metadata.finalizers?.includes("orphan") === true;
 }
 
-/** Notes which spec the children come from, and that the instance is installed, so that only an edit runs hooks. */
-function withNotes(
+/** Notes which generation the children come from, for a second run, and so that only an edit runs hooks. */
+function withAdoptedGeneration(
   live: KubernetesObject,
-  { instance, state, preview, hookEvents, isWhole }: InstanceTakeOver,
+  { instance, state, preview, isWhole }: InstanceTakeOver,
+  crd: KubernetesObject,
 ): KubernetesObject {
   if (state === "ordered" || state === "deleted") return live;
-  const isEdited = state === "edited";
-  const hasEffect = preview.changes.length > 0 || preview.failure !== undefined || !isWhole;
-  const upgrades = (isEdited && hasEffect) || !jsonEquals(live.spec, instance.spec);
-  const record = { ...emptyHookRecord, ...(upgrades ? { input: "none" } : { inherited: { isSettling: true } }) };
+  const isBehind = state === "edited" && (preview.changes.length > 0 || preview.failure !== undefined || !isWhole);
+  const isRaisedByClearing = !hasStatusSubresource(crd) && !hasClearedStatus(live);
+  const generation = isBehind ? 0 : (instance.metadata.generation ?? 1) + (isRaisedByClearing ? 1 : 0);
   const annotations = {
     ...live.metadata.annotations,
-    [adoptedSpecAnnotation]: adoptedSpecOf(instance, isEdited),
-    ...((hookEvents.length > 0 || !isWhole) && {
-      [hookRecordAnnotation]: formatStoredHooks({ serial: 1, record }, live),
-    }),
+    [adoptedGenerationAnnotation]: formatAdoptedGeneration(live, generation),
   };
   return { ...live, metadata: { ...live.metadata, annotations } };
+}
+
+function hasClearedStatus(instance: KubernetesObject): boolean {
+  return jsonEquals(clearedStatusOf(instance), objectAt(instance, "status"));
 }
 
 async function takeChild(
@@ -141,7 +160,7 @@ async function clearStatus(
   { client, signal }: Writing,
 ): Promise<KubernetesObject> {
   const value = clearedStatusOf(live);
-  if (jsonEquals(value, objectAt(live, "status"))) return live;
+  if (hasClearedStatus(live)) return live;
   const ref = { ...refOf(live), ...(hasStatusSubresource(crd) && { subresource: "status" }) };
   const how = { fieldManager: controllerFieldManager, signal };
   const unchanged = metadataPatch(live, {});
@@ -153,12 +172,18 @@ async function clearStatus(
 }
 
 /** Kubernetes lets nobody add a finalizer to a deleted instance, so the controller cannot finish its deletion. */
-async function deleteChildren({ taken }: InstanceTakeOver, parent: Parent, { client, signal }: Writing): Promise<void> {
+async function deleteChildren(
+  { instance, state, taken }: InstanceTakeOver,
+  parent: Parent,
+  { client, signal }: Writing,
+): Promise<void> {
+  if (isOrphaning(instance)) return;
   for (const { ref } of taken.filter(({ isKept }) => !isKept).toReversed()) {
     const live = await client.get(ref, { signal });
-    const goes =
-      live && belongsTo(parent, live) && (isOwnedBy(parent.object, live) || isBeyondNamespace(live, parent.object));
-    if (goes) await deleteObject(client, ref, live.metadata.uid, "Background", signal);
+    if (live === undefined || !belongsTo(parent, live)) continue;
+    // A deletion that the plan has not seen may have orphaned the child.
+    if (state === "deleted" || isOwnedBy(instance, live) || isBeyondNamespace(live, instance))
+      await deleteObject(client, ref, live.metadata.uid, "Background", signal);
   }
 }
 

@@ -10,7 +10,7 @@ import type { WaitOptions } from "../operations/await-controller.ts";
 import { findMisfit } from "./compare-crd.ts";
 import { kroFinalizer, withoutKroMarks } from "./kro.ts";
 import type { TakeOver } from "./plan-take-over.ts";
-import { takeInstance } from "./take-instance.ts";
+import { releaseInstance, takeInstance } from "./take-instance.ts";
 
 /**
  * Takes over the instances of all kinds, and then their CRDs. A run that ends early can be repeated.
@@ -27,6 +27,9 @@ export async function takeOverKinds(
       written.set(each.instance.metadata.uid, await takeInstance(each, takeOver, options)),
     );
   }
+  // A deleted instance takes the inner ones with it, so their claims must have lost their owners by now.
+  for (const takeOver of takeOvers)
+    await mapBounded(takeOver.instances, 8, (each) => releaseInstance(each, takeOver, options));
   for (const takeOver of takeOvers) await checkInstances(takeOver, written, options);
   for (const takeOver of takeOvers) {
     await changeObject(refOf(takeOver.crd), options, (crd) => takeCrd(crd, takeOver, options));

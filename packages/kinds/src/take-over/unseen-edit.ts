@@ -1,45 +1,51 @@
 /** Tells a tenant's edit, which the old controller has not applied, from a kind that renders something else. */
-import { formatJson, type KubernetesObject, numberAt, objectAt, objectsAt, sortMembers } from "@slipway/objects";
+import { conditionOf, type KubernetesObject, numberAt, objectAt, objectsAt } from "@slipway/objects";
 import { type ManagedFieldsEntry, managedFieldsOf, treeAt } from "@slipway/objects/facts";
-import { hashOf } from "../definition/hash.ts";
+import { controllerFieldManager } from "../definition/names.ts";
+import { adoptedGenerationAnnotation, isEditedSinceAdopted } from "../record/adopted-generation.ts";
 import { formerControllersOf } from "../record/adoption-marks.ts";
+import { isOfKro } from "./kro.ts";
 
-/**
- * On an instance: a hash of the spec that the old controller has applied, after the number of its format. The take-over clears
- * all other signs of that, and a second run needs to know.
- */
-export const adoptedSpecAnnotation = "slipway/adopted-spec";
-
-export function adoptedSpecOf(instance: KubernetesObject, isEdited = false): string {
-  return `1:${isEdited ? "earlier" : hashOf(formatJson(sortMembers(objectAt(instance, "spec"))))}`;
+export interface OldController {
+  /** Whether its CRD has that subresource. Without it, a write of the status raises the generation too. */
+  readonly hasStatusSubresource: boolean;
+  /** When it last wrote to any instance or child, in milliseconds since 1970. */
+  readonly lastWriteMs: number;
 }
 
-/** @param hasStatusSubresource whether the instance's CRD has it. Without it, a write of the status raises the generation too. */
-export function isEditedSinceApplied(
-  instance: KubernetesObject,
-  children: readonly KubernetesObject[],
-  hasStatusSubresource: boolean,
-): boolean {
+export function findUnseenEdit(instance: KubernetesObject, old: OldController): "certain" | "likely" | undefined {
   const { generation = 1, annotations } = instance.metadata;
-  const observed = Math.max(
-    ...[objectAt(instance, "status"), ...objectsAt(instance, "status", "conditions")].map(
-      (each) => numberAt(each, "observedGeneration") ?? 0,
-    ),
-  );
-  if (observed > 0 && hasStatusSubresource) return observed < generation;
-  const noted = annotations?.[adoptedSpecAnnotation];
-  if (noted !== undefined) return noted !== adoptedSpecOf(instance);
+  if (annotations?.[adoptedGenerationAnnotation] === "edited") return "certain";
+  const noted = isEditedSinceAdopted(instance);
+  if (noted !== undefined) return noted ? "certain" : undefined;
+  if (generation === 1) return undefined;
 
-  // The controller reports no generation, so its last write is compared with the last one to the spec.
-  const writesTo = (field: string): readonly ManagedFieldsEntry[] =>
-    managedFieldsOf(instance).filter(({ fieldsV1 }) => treeAt(fieldsV1, [`f:${field}`]));
+  const reports = [objectAt(instance, "status"), ...objectsAt(instance, "status", "conditions")];
+  const observed = Math.max(...reports.map((each) => numberAt(each, "observedGeneration") ?? 0));
+  if (observed <= 0 || !old.hasStatusSubresource) {
+    // A manager has one time for all its fields, so a new label looks like an edit too.
+    return old.lastWriteMs > 0 && lastTimeOf(writesTo("spec", instance)) > old.lastWriteMs ? "likely" : undefined;
+  }
+  if (observed < generation) return "certain";
+  // kro reports a generation even while it is suspended, or waits halfway through the children.
+  const applied = isOfKro(instance) ? conditionOf(instance, "ResourcesReady") : undefined;
+  return applied !== undefined && applied.status !== "True" ? "likely" : undefined;
+}
+
+/** When the old controller last wrote to an instance's status or children, in milliseconds since 1970. */
+export function lastWriteMsOf(instance: KubernetesObject, children: readonly KubernetesObject[]): number {
   const toChildren = children.flatMap((child) =>
     managedFieldsOf(child).filter(
       ({ manager, subresource }) => !subresource && formerControllersOf(child, instance).includes(manager),
     ),
   );
-  const appliedMs = lastTimeOf([...writesTo("status"), ...toChildren]);
-  return generation > 1 && appliedMs > 0 && lastTimeOf(writesTo("spec")) > appliedMs;
+  return lastTimeOf([...writesTo("status", instance), ...toChildren]);
+}
+
+function writesTo(field: string, instance: KubernetesObject): readonly ManagedFieldsEntry[] {
+  return managedFieldsOf(instance).filter(
+    ({ manager, fieldsV1 }) => manager !== controllerFieldManager && treeAt(fieldsV1, [`f:${field}`]),
+  );
 }
 
 function lastTimeOf(entries: readonly ManagedFieldsEntry[]): number {
