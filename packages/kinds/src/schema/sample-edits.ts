@@ -38,6 +38,9 @@ export function specCheckOf(spec: JsonObject): SpecCheck {
   };
 }
 
+/** Each edit is validated with the whole spec, so the thousands of fields of an operator's CRD would take minutes. */
+const maxEditedFields = 200;
+
 export class SpecSamples {
   readonly #schema: JsonObject;
   readonly #accepts: SpecCheck;
@@ -76,7 +79,8 @@ export class SpecSamples {
 
   /** The edits of one field each that the schema allows, those of outer fields first. */
   editsOf(spec: JsonObject): readonly SampleEdit[] {
-    return specValuesIn(this.#schema, spec).flatMap(({ steps, node, value, isOptional }) => {
+    const places = specValuesIn(this.#schema, spec).slice(0, maxEditedFields);
+    return places.flatMap(({ steps, node, value, isOptional }) => {
       const field = `spec${steps.map((step) => (typeof step === "number" ? "[]" : `.${step}`)).join("")}`;
       const isAllowed = (other: JsonValue | undefined): boolean =>
         !jsonEquals(other, value) && this.#accepts(withAt(spec, steps, other), spec);
