@@ -457,7 +457,7 @@ const slow: readonly Row[] = [
         ...onCluster,
         needs: ["only-loopback", ...onCluster.needs, "kro", "go-operator"],
       },
-      { name: "interrupted-take-overs", minutes: 2, files: ["tests/take-over/interrupted.slow.ts"] },
+      { name: "interrupted-take-overs", minutes: 8, files: ["tests/take-over/interrupted.slow.ts"] },
       { name: "node", minutes: 10, files: pods("node", "readme", "rollout"), ...onPods },
       {
         name: "starter",

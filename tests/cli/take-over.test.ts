@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { memberAt, objectsAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -65,12 +66,25 @@ describe("a take-over is refused", async () => {
       "add restart-on-config-change in the next revision",
     ],
     ['children[0].metadata.name = "other"', "Deployment/other would replace Deployment/shop"],
+    [
+      'children[0] = { apiVersion: "acme.example/v1", kind: "Thing", metadata: { name } }',
+      "Thing/shop is new, and may want Deployment/shop",
+    ],
     ["children[0].spec.replicas = 0", "Deployment/shop would lose pods"],
     ['children[1].stringData = { other: secret("db") }', "Secret/shop would lose the value of data.password"],
     ['need(undefined, "an address")', "not all children can be compared"],
     ['throw new Error("unfinished")', "unfinished"],
   ])("if its render has: %s", async ([edit, says]) => {
-    expect(await look(1, "adopt", old.module(edit))).toContain(says);
+    expect(
+      await look(
+        1,
+        "adopt",
+        old.module(
+          edit,
+          'creates: ["deployments.apps", "secrets", "persistentvolumeclaims", "jobs.batch", "things.acme.example"],',
+        ),
+      ),
+    ).toContain(says);
   });
 
   test.for([
@@ -117,6 +131,30 @@ describe("a take-over is refused", async () => {
     onTestFinished(async () => void (await client.patch(old.crd, [{ op: "remove", path }])));
     expect(await look(codeOfPlan, "plan", old.module(), "--adopt")).toContain(says);
     expect(await look(1, "adopt", old.module())).toContain(says);
+  });
+
+  test("while a Helm release lists the CRD, whose mark must then stay", async () => {
+    const release = gzipSync(JSON.stringify({ manifest: JSON.stringify(crdOf(old.kind)) })).toString("base64");
+    const labels = { owner: "helm", name: "old", version: "1", status: "deployed" };
+    await client.create({
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { name: "sh.helm.release.v1.old.v1", namespace: "default", labels },
+      stringData: { release },
+    });
+    await old.set(old.crd, "/metadata/annotations", {
+      "meta.helm.sh/release-name": "old",
+      "meta.helm.sh/release-namespace": "default",
+    });
+    onTestFinished(async () => void (await old.set(old.crd, "/metadata/annotations", {})));
+    const output = await look(1, "adopt", old.module());
+    expect(output).toContain("to a chart without the CRD");
+    expect(output).not.toContain("meta.helm.sh/release-name-");
+  });
+
+  test("with --strict, if it would wake a suspended instance", async () => {
+    await old.set(old.ref(old.kind, "shop"), "/metadata/annotations", { "kro.run/reconcile": "suspended" });
+    expect(await look(1, "plan", old.module(), "--adopt", "--strict")).toMatch(/Warnings: +it is suspended/);
   });
 
   test("unless the author accepts an instance's differences", async () => {

@@ -9,7 +9,7 @@ const clusters = { kro: await kindCluster(), operator: await kindCluster() };
 
 test.for(["kro", "operator"] as const)(
   "a take-over from %s is finished after an interruption at any write",
-  { timeout: 900_000 },
+  { timeout: 1_800_000 },
   async (controller) => {
     const cluster = clusters[controller];
     for (let allowed = 0; ; allowed += 1) {

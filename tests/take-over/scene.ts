@@ -76,7 +76,7 @@ export async function oldKind(
     module: (edit = "", members = "") =>
       folder.kind(
         `${namespace}.ts`,
-        `kind: "${kind}", ...{ spec: ${JSON.stringify(specSchema)} }, creates: ["deployments.apps", "secrets", "persistentvolumeclaims", "jobs.batch"], ${members}
+        `kind: "${kind}", ...{ spec: ${JSON.stringify(specSchema)}, creates: ["deployments.apps", "secrets", "persistentvolumeclaims", "jobs.batch"] }, ${members}
         render(chart, { name, spec, secret }) {
           const children = JSON.parse(JSON.stringify(childrenOf(name, spec.image ?? "web:1", secret("db"))));
           ${edit};

@@ -19,7 +19,7 @@ export { isBookkeeping } from "./model/compare.ts";
 export { withHooks } from "./model/hook.ts";
 export { adoptionManager } from "./model/take-over.ts";
 export { type FormerOwners, findFormerOwners } from "./plan/former-owners.ts";
-export type { HelmRelease } from "./plan/helm-releases.ts";
+export { type HelmRelease, isInHelmRelease } from "./plan/helm-releases.ts";
 export { createSyncPlan, findOwningSet, noteEffects } from "./plan/plan.ts";
 export { compileReadinessRules } from "./readiness/expression-rules.ts";
 export { hasReadiness } from "./readiness/readiness.ts";

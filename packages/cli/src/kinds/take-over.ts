@@ -62,7 +62,10 @@ export function formatNextSteps(takeOvers: readonly TakeOver[], isRefused: boole
     ...advised,
     { text: 'Run "slipway adopt" with the same input.' },
   ];
-  const lines = steps.flatMap(({ text, command }, index) => [
+  const distinct = steps.filter(
+    (step) => step === steps.find(({ text, command }) => text === step.text && command === step.command),
+  );
+  const lines = distinct.flatMap(({ text, command }, index) => [
     `  ${index + 1}. ${printable(text)}`,
     ...(command ? [`     ${printable(command)}`] : []),
   ]);

@@ -71,6 +71,20 @@ export function releaseNamedBy({ metadata }: KubernetesObject): NamespacedName |
   return { name, namespace: annotations["meta.helm.sh/release-namespace"] ?? namespace };
 }
 
+/** Whether the release that an object names still has it, so that an upgrade or an uninstall could delete it. */
+export async function isInHelmRelease(
+  object: KubernetesObject,
+  client: KubeClient,
+  options: RequestOptions & { readonly kinds: readonly ApiResource[] },
+): Promise<boolean> {
+  const release = releaseNamedBy(object);
+  if (release === undefined) return false;
+  const records = await listRecords(release.namespace, `owner=helm,name=${release.name}`, client, {
+    signal: options.signal,
+  });
+  return (await refsOfRelease(records, client, options)).map(formatObjectKey).includes(keyOf(object));
+}
+
 /** Finds the releases that have installed these objects. */
 export async function findReleasesOf(
   objects: readonly KubernetesObject[],

@@ -3,7 +3,7 @@ import { shortName } from "@slipway/deploy/engine";
 import { formatReference, type ObjectRef, objectsAt, textAt } from "@slipway/objects";
 import { foldTexts, groupBy, shellWord } from "@slipway/objects/facts";
 import { countInstances, listSome } from "../definition/names.ts";
-import { kroParentKindOf, suspendAnnotation } from "./kro.ts";
+import { kroParentKindOf } from "./kro.ts";
 import type { InstanceTakeOver } from "./plan-instance.ts";
 
 /** Sentences by their topics, which are also the keys of `-o json`. */
@@ -38,10 +38,6 @@ export function describeInstances(all: readonly InstanceTakeOver[], finalizers: 
         "the kind's delete hooks do not run",
       ),
     ],
-    suspended: naming(
-      ({ instance: { metadata } }) => suspendAnnotation in { ...metadata.labels, ...metadata.annotations },
-      `${suspendAnnotation} will have no effect; the annotation slipway/paused pauses an instance`,
-    ),
     leftAlone: counting((each) => each.left.map((ref) => `${nameOf(ref, each)} ${whyLeft(each)}`)),
     kept: counting((each) =>
       each.taken.flatMap(({ ref, isKept }) => (isKept ? `${nameOf(ref, each)} will outlive its instance` : [])),
@@ -53,6 +49,8 @@ export function describeInstances(all: readonly InstanceTakeOver[], finalizers: 
         ? [`${outer.kind} nests this kind, and would change its children at once if it reads a status that is lost`]
         : [];
     }),
+    // The rows of a plan leave out the instances that do not change.
+    warnings: counting(({ preview: { changes, warnings = [] } }) => (changes.length === 0 ? warnings : [])),
     finalizers: describeFinalizers(all, finalizers),
   };
 }

@@ -3,6 +3,7 @@ import { holdsData, shortName } from "@slipway/deploy/engine";
 import { builtInScope, type Difference, objectAt, type ObjectRef } from "@slipway/objects";
 import { isWorkload } from "@slipway/objects/facts";
 import type { AdoptedChild } from "../preview/describe-adoption.ts";
+import { adoptionAnnotation } from "../record/adoption-marks.ts";
 
 /**
  * Says what the changes would restart, replace or delete.
@@ -30,7 +31,11 @@ function harmOf(
   if (action === "create") {
     const former = left.find(({ group, kind }) => group === ref.group && kind === ref.kind);
     const mayRunOrStore = isWorkload(ref) || holdsData(ref) || builtInScope(ref) === undefined;
-    return former && mayRunOrStore ? `would replace ${shortName(former)}` : undefined;
+    if (former && mayRunOrStore) return `would replace ${shortName(former)}`;
+    // The children of a new nested instance are not compared with anything.
+    const running =
+      builtInScope(ref) === undefined ? left.find((each) => isWorkload(each) || holdsData(each)) : undefined;
+    return running && `is new, and may want ${shortName(running)}, which lacks the annotation ${adoptionAnnotation}`;
   }
   if (losesKeepMark) return "would lose the mark that keeps it";
   const isCustom = builtInScope(ref) === undefined;

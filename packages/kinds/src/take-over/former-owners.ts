@@ -1,6 +1,6 @@
 /** Finds who still owns a CRD or its instances, and says how to make each let go. A deleted CRD takes all instances with it. */
 import { customResourceDefinitions } from "@slipway/controller/kinds";
-import { markOf, ownerOf, trackerOf } from "@slipway/deploy/internal";
+import { isInHelmRelease, markOf, ownerOf, trackerOf } from "@slipway/deploy/internal";
 import { type GroupKind, groupOf, type KubernetesObject, objectsAt, textAt, textsAt } from "@slipway/objects";
 import type { KindSpec } from "../definition/kind-definition.ts";
 import { resourceNameOf, resourceOf } from "../instances/cache/resources.ts";
@@ -30,7 +30,11 @@ export async function stepsToFreeCrd(crd: KubernetesObject, access: Access): Pro
     text: `Remove the CRD's owner references, because Kubernetes would delete it with ${owners}. Make sure that no controller puts them back.`,
     command: `kubectl patch crd ${name} --type merge -p '{"metadata":{"ownerReferences":null}}'`,
   };
-  return [...(owners === "" ? [] : [disown]), ...stepsToLeaveTool(crd), ...(await stepsToLeaveKro(crd, access))];
+  return [
+    ...(owners === "" ? [] : [disown]),
+    ...(await stepsToLeaveTool(crd, access)),
+    ...(await stepsToLeaveKro(crd, access)),
+  ];
 }
 
 async function stepsToLeaveKro(crd: KubernetesObject, { client, kinds, signal }: Access): Promise<readonly Step[]> {
@@ -45,7 +49,11 @@ async function stepsToLeaveKro(crd: KubernetesObject, { client, kinds, signal }:
     text: "Remove the label by which kro would delete the CRD, and all instances, with its ResourceGraphDefinition.",
     command: `kubectl label crd ${crd.metadata.name} ${graphDefinitionLabel}-`,
   };
+  const upgrade = {
+    text: "Make sure that kro is 0.9.2 or later, or runs without --allow-crd-deletion. An earlier one deletes the CRD whatever its labels.",
+  };
   return [
+    ...(definitions.length === 0 ? [] : [upgrade]),
     ...(crd.metadata.labels?.[graphDefinitionLabel] === undefined ? [] : [unlabel]),
     ...definitions.map((each) => ({
       text: `Once the CRD lacks kro's label, delete the ResourceGraphDefinition, also from ${trackerOf(each) ? `what ${trackerOf(each)?.name} applies` : "Git"}.`,
@@ -58,27 +66,45 @@ async function stepsToLeaveKro(crd: KubernetesObject, { client, kinds, signal }:
 const keepMarks =
   "helm.sh/resource-policy=keep kustomize.toolkit.fluxcd.io/prune=disabled argocd.argoproj.io/sync-options=Prune=false,Delete=false";
 
-function stepsToLeaveTool(crd: KubernetesObject): readonly Step[] {
+async function stepsToLeaveTool(crd: KubernetesObject, access: Access): Promise<readonly Step[]> {
   const { name } = crd.metadata;
   const mark = markOf(crd);
   const tool = mark?.name ?? ownerOf({ ...crd, metadata: { ...crd.metadata, ownerReferences: [] } }, "")?.name;
   if (tool === undefined) return [];
-  const forget = mark
-    ? `kubectl ${mark.field === "label" ? "label" : "annotate"} crd ${name} ${mark.key}-`
-    : `kubectl patch crd ${name} --type merge -p '{"metadata":{"managedFields":[{}]}}'`;
-  // Helm's upgrade reads the policy from the live object, and its uninstall only from the chart.
-  const leave = /^(?:helm|Flux|Argo CD)\b/.test(tool)
-    ? [
-        {
-          text: `Keep ${tool} from pruning the CRD. Set the same annotation in its source.`,
-          command: `kubectl annotate crd ${name} --overwrite ${keepMarks}`,
-        },
-        {
-          text: `Remove the CRD from what ${tool} applies, by an upgrade or a sync. Do not uninstall before that: it can delete the CRD.`,
-        },
-      ]
-    : [{ text: `Make ${tool} stop managing the CRD, without deleting it.` }];
-  return [...leave, { text: `Then remove the mark of ${tool}.`, command: forget }];
+  const keep = {
+    text: `Keep ${tool} from pruning the CRD.`,
+    command: `kubectl annotate crd ${name} --overwrite ${keepMarks}`,
+  };
+  const forget = {
+    text: `Then remove the mark of ${tool}.`,
+    command: mark
+      ? `kubectl ${mark.field === "label" ? "label" : "annotate"} crd ${name} ${mark.key}-`
+      : `kubectl patch crd ${name} --type merge -p '{"metadata":{"managedFields":[{}]}}'`,
+  };
+  // Helm's upgrade reads the policy from the live object, and its uninstall only from the chart. Without its mark, the release could not be found.
+  if (await isInHelmRelease(crd, access.client, access))
+    return [
+      keep,
+      {
+        text: `Upgrade the release of ${tool} to a chart without the CRD, and plan again. Do not uninstall it before that: it would delete the CRD.`,
+      },
+    ];
+  if (/^helm\b/.test(tool))
+    return [
+      {
+        text: `No record of ${tool} in this cluster has the CRD in its present revision. Never roll that release back, because its uninstall would then delete the CRD.`,
+      },
+      forget,
+    ];
+  if (trackerOf(crd) === undefined)
+    return [{ text: `Make ${tool} stop managing the CRD, without deleting it.` }, forget];
+  return [
+    keep,
+    {
+      text: `Set the same annotation in Git, and let it sync. Remove the CRD from what ${tool} applies only after that.`,
+    },
+    forget,
+  ];
 }
 
 /** The kind that nests an instance, if the same controller serves it. An operator's kinds share their group. */

@@ -10,8 +10,10 @@ import { findingOfRefusal } from "../instances/status/refusals.ts";
 import type { AdoptedChild } from "../preview/describe-adoption.ts";
 import { type ChildChange, maskNames } from "../preview/instances/describe-plan.ts";
 import type { InstancePreview, PreviewFailure } from "../preview/instances/preview.ts";
+import { isInstancePaused, pausedAnnotation } from "../release/stored/instance.ts";
 import { keyOfSecretEntry } from "../render/secret-keys.ts";
 import { findHarm } from "./find-harm.ts";
+import { isSuspended } from "./kro.ts";
 
 /** What the tenant has done since the old controller last acted. An `ordered` instance has no child yet. */
 export type InstanceState = "unchanged" | "edited" | "ordered" | "deleted";
@@ -23,7 +25,7 @@ interface Compared {
   /** The plan, or why the render has failed. */
   readonly result: AdoptionPlan | ReconcileOutcome;
   readonly changes: readonly AdoptedChild[];
-  /** The children that the kind does not render. */
+  /** The children that the kind does not render, and that are not marked for an adoption. */
   readonly left: readonly ObjectRef[];
 }
 
@@ -83,6 +85,8 @@ function warningsOf(
     warnings.push(
       "the old controller does not say whether it has applied the spec. Check that these changes are the tenant's, and not the kind's",
     );
+  if (isSuspended(instance) && !isInstancePaused(instance))
+    warnings.push(`it is suspended, and will be woken. To prevent that, annotate it with ${pausedAnnotation}=true`);
   return warnings;
 }
 

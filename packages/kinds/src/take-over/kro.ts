@@ -13,7 +13,11 @@ export const graphDefinitionLabel = "kro.run/resource-graph-definition-name";
 export const kroFinalizer = "kro.run/finalizer";
 
 /** The annotation with which a user suspends an instance. It is in the user's manifest, and so no mark of kro's. */
-export const suspendAnnotation = "kro.run/reconcile";
+const suspendAnnotation = "kro.run/reconcile";
+
+export function isSuspended({ metadata }: KubernetesObject): boolean {
+  return /^(?:suspended|disabled)$/i.test(metadata.annotations?.[suspendAnnotation] ?? "");
+}
 
 /** The kind of the instance for which kro has made an object. */
 export function kroParentKindOf({ metadata: { labels = {} } }: KubernetesObject): GroupKind | undefined {

@@ -12,7 +12,7 @@ import { isProvisionalRender } from "../instances/render/extent.ts";
 import { generatedSecretWith } from "../instances/secrets/generated-secret.ts";
 import { type AdoptedChild, describeAdoption } from "../preview/describe-adoption.ts";
 import type { InstancePreview } from "../preview/instances/preview.ts";
-import { asAdopted } from "../record/adoption-marks.ts";
+import { adoptionAnnotation, asAdopted } from "../record/adoption-marks.ts";
 import { isManagedBy } from "../record/owners.ts";
 import { instanceAsParent } from "../record/parent.ts";
 import { clearedStatusOf } from "./compare-crd.ts";
@@ -72,7 +72,8 @@ export async function planInstance(
     return !isWhole && (isManagedBy(parent, child) || (isDeleted && isCreated));
   };
   const taken = [...rendered, ...unrendered.filter(isTakenAnyway)];
-  const left = unrendered.filter((each) => !isTakenAnyway(each)).map(refOf);
+  const left = unrendered.filter((each) => !isTakenAnyway(each));
+  const unclaimed = left.filter(({ metadata }) => metadata.annotations?.[adoptionAnnotation] === undefined).map(refOf);
 
   const edit = findUnseenEdit(instance, old);
   const state = isDeleted ? "deleted" : taken.length + left.length === 0 ? "ordered" : edit ? "edited" : "unchanged";
@@ -80,9 +81,12 @@ export async function planInstance(
   return {
     instance,
     state,
-    preview: judgeInstance({ instance, state, isEditCertain: edit === "certain", result, changes, left }, secrets),
+    preview: judgeInstance(
+      { instance, state, isEditCertain: edit === "certain", result, changes, left: unclaimed },
+      secrets,
+    ),
     taken: taken.map((live) => ({ ref: refOf(live), isKept: willBeKept(live, parent, plan) })),
-    left,
+    left: left.map(refOf),
     isWhole,
     hookEvents: plan?.pass.hooks.flatMap(({ body }) => eventsOf(body)) ?? [],
     seeds: plan?.seeds.length ? generatedSecretWith(parent, valuesOfSeeds(plan.seeds)) : undefined,

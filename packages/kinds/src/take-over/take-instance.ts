@@ -150,7 +150,7 @@ function consentToAdoption(
   instance: KubernetesObject,
   writing: Writing,
 ): Promise<KubernetesObject> {
-  const annotations = { ...live.metadata.annotations, [adoptionAnnotation]: adoptionMarkOf(instance, live) };
+  const annotations = { [adoptionAnnotation]: adoptionMarkOf(instance, live), ...live.metadata.annotations };
   return writeMetadata(live, { ...live, metadata: { ...live.metadata, annotations } }, adoptionManager, writing);
 }
 
