@@ -156,6 +156,8 @@ export const blindChanges: readonly Change[] = [
   {
     title: "PostgreSQL listens only on localhost",
     says: failedVerification,
+    // The cheaper probe of a trial would see this fault, and the starter's own does not.
+    before: [[postgres, "tcpSocket: { port: 5432 }", 'exec: { command: isUp.split(" ") }']],
     edits: [serverSetting("listen_addresses=localhost")],
   },
   {
