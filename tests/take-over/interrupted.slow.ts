@@ -1,39 +1,50 @@
 import { main } from "@slipway/cli";
 import { expect, test } from "vitest";
-import { kindCluster } from "../cli/kind-cluster.ts";
+import { startTestCluster } from "../../packages/cli/src/testing.ts";
 import { serve } from "../kube-client/test-server.ts";
 import { streams } from "../support/dev-run.ts";
+import { kindFolder } from "../support/kind-folder.ts";
 import { oldKind, withBusyTenants } from "./scene.ts";
 
-const clusters = { kro: await kindCluster(), operator: await kindCluster() };
+const folder = kindFolder();
+const definitions = [folder.kind("thing.ts", "")];
+
+/** Interrupts a take-over after some writes, runs it again, and checks the result. Resolves to whether it had more to write. */
+async function interruptAfter(allowed: number, controller: "kro" | "operator"): Promise<boolean> {
+  await using cluster = await startTestCluster({ definitions });
+  cluster.clock.run();
+  const scene = { client: cluster.client, folder };
+  const old = await oldKind(scene, controller, 1);
+  const check = await withBusyTenants(old, scene);
+  const [first, second] = [streams(folder.path), streams(folder.path)];
+  let left = allowed;
+  // No later write gets through, as after a kill. Only the set's lock is given back, which would otherwise have to expire.
+  await using server = await serve((request) => {
+    const isWrite = request.method !== "GET" && !/dryRun|\/leases|reviews/.test(request.url);
+    if (!isWrite || left-- > 0) return cluster.server.handle(request);
+    first.interrupt.abort();
+    return cluster.server.handle({
+      ...request,
+      headerLines: undefined,
+      headers: { ...request.headers, "impersonate-user": "nobody" },
+    });
+  });
+  const args = ["adopt", old.module(), "--remove-finalizer=acme.example/clean-up", "--kubeconfig", server.kubeconfig];
+  const code = await main(args, first.host);
+  const isInterrupted = left < 0;
+  expect(code !== 0, `after ${allowed} writes: ${first.stderr()}`).toBe(isInterrupted);
+  left = Number.POSITIVE_INFINITY;
+  expect(await main(args, second.host), `after ${allowed} writes: ${second.stdout()}${second.stderr()}`).toBe(0);
+  await check();
+  return isInterrupted;
+}
 
 test.for(["kro", "operator"] as const)(
   "a take-over from %s is finished after an interruption at any write",
   { timeout: 1_800_000 },
   async (controller) => {
-    const cluster = clusters[controller];
-    for (let allowed = 0; ; allowed += 1) {
-      const old = await oldKind(cluster, controller);
-      const check = await withBusyTenants(old, cluster);
-      const args = ["adopt", old.module(), "--remove-finalizer=acme.example/clean-up"];
-      const { host, interrupt } = streams(cluster.folder.path);
-      let writes = 0;
-      // No later write gets through, as after a kill. Only the set's lock is given back, which would otherwise have to expire.
-      await using server = await serve((request) => {
-        const isWrite = request.method !== "GET" && !/dryRun|\/leases|reviews/.test(request.url);
-        if (!isWrite || ++writes <= allowed) return cluster.front.handle(request);
-        interrupt.abort();
-        return cluster.front.handle({
-          ...request,
-          headerLines: undefined,
-          headers: { ...request.headers, "impersonate-user": "nobody" },
-        });
-      });
-      const code = await main([...args, "--kubeconfig", server.kubeconfig], host);
-      expect(code === 0, `write ${allowed}`).toBe(writes <= allowed);
-      await cluster.run(0, ...args);
-      await check();
-      if (writes <= allowed) return expect(writes).toBeGreaterThan(30);
-    }
+    let allowed = 0;
+    while (await interruptAfter(allowed, controller)) allowed += 1;
+    expect(allowed).toBeGreaterThan(30);
   },
 );

@@ -10,11 +10,10 @@ export const password = "correct-horse-battery";
 export const patience = { timeout: 30_000 };
 let count = 0;
 
-export async function oldKind(
-  { client, folder }: Awaited<ReturnType<typeof kindCluster>>,
-  controller: "kro" | "operator",
-) {
-  const [kind, namespace] = [`Old${++count}`, `old-${count}`];
+type Cluster = Pick<Awaited<ReturnType<typeof kindCluster>>, "client" | "folder">;
+
+export async function oldKind({ client, folder }: Cluster, controller: "kro" | "operator", id = ++count) {
+  const [kind, namespace] = [`Old${id}`, `old-${id}`];
   const crd = refOf(await client.create(crdOf(kind), { fieldManager: "installer" }));
   await client.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
   await vi.waitUntil(async () => (await client.kinds({ refresh: true })).some((each) => each.kind === kind), patience);
@@ -95,10 +94,7 @@ export async function oldKind(
 }
 
 /** Lets tenants edit, order and delete. Returns the check of what a take-over must have made of that. */
-export async function withBusyTenants(
-  old: Awaited<ReturnType<typeof oldKind>>,
-  { client }: Awaited<ReturnType<typeof kindCluster>>,
-) {
+export async function withBusyTenants(old: Awaited<ReturnType<typeof oldKind>>, { client }: Cluster) {
   const { kind, get, list } = old;
   for (const name of ["same", "edited", "deleted"]) await old.install(name);
   await old.set(old.ref(kind, "edited"), "/spec/image", "web:2");
