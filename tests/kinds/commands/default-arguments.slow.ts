@@ -33,7 +33,7 @@ test("a project's only kind needs no argument, and a kind answers to its module 
 
   const elsewhere = join(folder.path, "on-call");
   await mkdir(elsewhere);
-  expect(await run("history WebApp", elsewhere)).toEqual(saying(0, "(stable)  apply"));
+  expect(await run("history WebApp", elsewhere)).toEqual(saying(0, "(clean)  apply"));
   expect(await run("status webapps", elsewhere)).toEqual(saying(0, "KindDefinition/webapps.acme.example"));
   expect(await run("status Unknown", elsewhere)).toEqual(saying(1, "Unknown: no such file or folder"));
 
