@@ -48,7 +48,9 @@ beforeAll(() => {
   const chart = 'export declare const Redis: import("slipway/core").HelmChartClass<Record<string, unknown>>;';
   writeFileSync(join(folder, "imports/redis.ts"), chart);
   const properties = { image: { type: "string" }, storage: { type: "string", default: "1Gi" } };
-  for (const [name, text] of specModule("Notebook", [crdOf("Notebook", { type: "object", required: ["image"], properties })]))
+  for (const [name, text] of specModule("Notebook", [
+    crdOf("Notebook", { type: "object", required: ["image"], properties }),
+  ]))
     writeFileSync(join(folder, "imports", name), text);
   errors = compile([...all, planted]);
 });

@@ -1,6 +1,6 @@
 /** The rule that a take-over disturbs nothing. A first revision has no waves, so its changes would reach all tenants at once. */
 import { holdsData, shortName } from "@slipway/deploy/engine";
-import { builtInScope, type Difference, objectAt, type ObjectRef } from "@slipway/objects";
+import { builtInScope, type Difference, type ObjectRef, objectAt } from "@slipway/objects";
 import { isWorkload } from "@slipway/objects/facts";
 import type { AdoptedChild } from "../preview/describe-adoption.ts";
 import { adoptionAnnotation } from "../record/adoption-marks.ts";

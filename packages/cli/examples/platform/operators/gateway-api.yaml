@@ -27,7 +27,15 @@ spec:
                   items: &parent
                     type: object
                     required: [name]
-                    properties: { group: *text, kind: *text, name: *text, namespace: *text, sectionName: *text, port: { type: integer } }
+                    properties:
+                      {
+                        group: *text,
+                        kind: *text,
+                        name: *text,
+                        namespace: *text,
+                        sectionName: *text,
+                        port: { type: integer },
+                      }
                 rules: { type: array, items: { type: object, x-kubernetes-preserve-unknown-fields: true } }
             status:
               type: object
