@@ -70,6 +70,10 @@ describe("a take-over is refused", async () => {
       'children[0] = { apiVersion: "acme.example/v1", kind: "Thing", metadata: { name } }',
       "Thing/shop is new, and may want Deployment/shop",
     ],
+    [
+      'children.push({ apiVersion: "batch/v1", kind: "Job", metadata: { name }, spec: { template: { spec: { ...children[0].spec.template.spec, restartPolicy: "Never" } } } })',
+      "Job/shop would run, and may have run before",
+    ],
     ["children[0].spec.replicas = 0", "Deployment/shop would lose pods"],
     ['children[1].stringData = { other: secret("db") }', "Secret/shop would lose the value of data.password"],
     ['need(undefined, "an address")', "not all children can be compared"],
@@ -155,6 +159,17 @@ describe("a take-over is refused", async () => {
   test("with --strict, if it would wake a suspended instance", async () => {
     await old.set(old.ref(old.kind, "shop"), "/metadata/annotations", { "kro.run/reconcile": "suspended" });
     expect(await look(1, "plan", old.module(), "--adopt", "--strict")).toMatch(/Warnings: +it is suspended/);
+  });
+
+  test("if its group or its finalizer is mistyped", async () => {
+    expect(await look(1, "adopt", old.module(), "--remove-finalizer=acme.example/cleanup")).toContain(
+      "that they have: acme.example/clean-up",
+    );
+    const module = old.module("", 'apiVersion: "other.example/v1",');
+    expect(await look(2, "adopt", module)).toContain("nothing to take over");
+    await old.set(old.crd, "/metadata/labels", { "kro.run/owned": "true" });
+    onTestFinished(async () => void (await old.set(old.crd, "/metadata/labels", {})));
+    expect(await look(1, "plan", module, "--adopt")).toContain("Write acme.example in apiVersion");
   });
 
   test("unless the author accepts an instance's differences", async () => {
@@ -259,6 +274,16 @@ test("a kind may bring a new version, and an edit at the last moment still gets 
   front.handle = handle;
   await old.allReady();
   expect((await old.list("Job")).map(({ metadata }) => metadata.name)).toEqual(["late-pre-upgrade"]);
+});
+
+test("adopt fails if an instance that worked does not get ready", async () => {
+  const old = await oldKind(cluster, "kro");
+  await old.install("shop");
+  const module = old.module(
+    "",
+    'rollout: { progressDeadlineSeconds: 1 }, readiness: [{ apiVersion: "v1", kind: "Secret", current: "false" }],',
+  );
+  expect(await run(1, "adopt", module)).toMatch(/the kind is taken over, but 1 instance stalled: \S+\/shop/);
 });
 
 test("an imported spec is served exactly as the old CRD had it", async () => {

@@ -4,7 +4,7 @@ import { ProgramFailedError, runProgram } from "../../testbed/src/index.ts";
 import { type FencedBlock, fencedBlocksOf, readGuide } from "../support/guide-blocks.ts";
 
 const checkout = resolve(import.meta.dirname, "../..");
-export const bin = join(checkout, "packages/cli/dist/bin.js");
+const bin = join(checkout, "packages/cli/dist/bin.js");
 
 /** The blocks of the guide that a user of this tool follows. */
 function blocksWithout(heading: string, url: string): FencedBlock[] {

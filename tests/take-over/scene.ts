@@ -7,7 +7,7 @@ import type { Live } from "../kinds/support/live.ts";
 import { childrenOf, crdOf, specSchema } from "./old-objects.ts";
 
 export const password = "correct-horse-battery";
-export const patience = { timeout: 30_000 };
+const patience = { timeout: 30_000 };
 let count = 0;
 
 type Cluster = Pick<Awaited<ReturnType<typeof kindCluster>>, "client" | "folder">;

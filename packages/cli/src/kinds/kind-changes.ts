@@ -39,7 +39,14 @@ import { findRefusal } from "./refused-kinds.ts";
 import { openRenderer } from "./renderer.ts";
 import { reportingStops } from "./report-stop.ts";
 import { type KindSection, type Subject, sectionOf } from "./subjects.ts";
-import { type Adoption, formatNextSteps, formatTakeOver, refuseOwnedKinds } from "./take-over.ts";
+import {
+  type Adoption,
+  checkNewKinds,
+  followTakeOvers,
+  formatNextSteps,
+  formatTakeOver,
+  refuseOwnedKinds,
+} from "./take-over.ts";
 import { watchTerminations } from "./terminations.ts";
 
 /** How long a kind is still looked at when the others have used up the time, in milliseconds. */
@@ -164,6 +171,8 @@ export async function previewKinds(
     kinds.push({ ...each, preview: { ...each.preview, moving, ...(schedule && { schedule }) } });
   }
   const replaced = await lister.list(kindDefinitionKind, { signal }).catch(() => undefined);
+  if (adoption && replaced && takeOvers.length === 0 && hasOnlyKinds(compiled))
+    checkNewKinds(released, replaced.items, adoption, host);
   const pending: JsonObject[] = [];
   const data = kinds.map(({ definition, preview, withoutWaves, takeOver }) => ({
     definition: definition.metadata.name,
@@ -265,7 +274,7 @@ export async function previewKinds(
         await reportStop({ name, kind, revision: preview.revision }, message);
         failures.push({ object: { ...refOf(definition) }, message });
       }
-      return failures;
+      return failures.length > 0 ? failures : await followTakeOvers(takeOvers, deadlineMs, client, host);
     },
   };
 }

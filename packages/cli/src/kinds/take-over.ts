@@ -2,11 +2,12 @@
 import type { PlanOptions } from "@slipway/deploy";
 import type { TakeOver } from "@slipway/kinds/controller";
 import { printable } from "@slipway/kinds/operations";
-import type { JsonObject, KubeClient } from "@slipway/objects";
+import type { JsonObject, KubeClient, KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import type { Failure } from "@slipway/objects/facts";
 import type { CliHost } from "../host.ts";
 import { alignColumns } from "../plan/print-plan.ts";
+import { usage } from "../usage.ts";
 import { printingProgress } from "./progress.ts";
 
 export interface Adoption {
@@ -14,6 +15,8 @@ export interface Adoption {
   readonly namedFinalizers: readonly string[];
   /** Whether the command only shows its plan, which then ends with the next steps. */
   readonly isPlan: boolean;
+  /** Whether the command also publishes a kind that takes nothing over. */
+  readonly mayCreate: boolean;
 }
 
 export function adoptionOf(
@@ -21,7 +24,9 @@ export function adoptionOf(
   { removeFinalizer = [] }: { readonly removeFinalizer?: readonly string[] },
   isPlan: boolean,
 ): Adoption | undefined {
-  return (adopts || onlyAdopts) && !isRollback ? { namedFinalizers: removeFinalizer, isPlan } : undefined;
+  return (adopts || onlyAdopts) && !isRollback
+    ? { namedFinalizers: removeFinalizer, isPlan, mayCreate: !onlyAdopts }
+    : undefined;
 }
 
 /** `slipway adopt` creates nothing, except what publishes a kind that it takes over. */
@@ -100,4 +105,39 @@ export async function runTakeOvers(
     host.stderr.write(`error: ${printable(message)}\n${remedy}\n`);
     return takeOvers.map(({ crd }) => ({ object: { ...refOf(crd) }, message }));
   }
+}
+
+/** Waits for the instances of the kinds that were taken over. Resolves to the failures, in the form of `-o json`. */
+export async function followTakeOvers(
+  takeOvers: readonly TakeOver[],
+  deadlineMs: number,
+  client: KubeClient,
+  host: CliHost,
+): Promise<JsonObject[]> {
+  const { awaitTakenInstances } = await import("@slipway/kinds/controller");
+  const failures: JsonObject[] = [];
+  for (const takeOver of takeOvers) {
+    const message = await awaitTakenInstances(takeOver, {
+      ...printingProgress(client, host),
+      timeoutMs: deadlineMs - performance.now(),
+    });
+    if (message === undefined) continue;
+    host.stderr.write(`error: ${takeOver.definition.spec.kind}: ${printable(message)}\n`);
+    failures.push({ object: { ...refOf(takeOver.definition) }, message });
+  }
+  return failures;
+}
+
+/** Says so if an adoption has found neither a CRD nor a definition, so that nobody takes its plan for a proof. */
+export function checkNewKinds(
+  given: readonly KubernetesObject[],
+  published: readonly KubernetesObject[],
+  { mayCreate }: Adoption,
+  host: CliHost,
+): void {
+  const names = given.map(({ metadata }) => metadata.name);
+  if (published.some(({ metadata }) => names.includes(metadata.name))) return;
+  const fact = `there is nothing to take over, because no other controller has the CRD ${printable(names.join(" or "))}. Check the kind's group and name.`;
+  if (!mayCreate) throw usage(fact);
+  host.stderr.write(`note: ${fact}\n`);
 }

@@ -17,6 +17,7 @@ export { type EditPreview, previewEdits } from "../preview/preview-edits.ts";
 export { previewsForReader } from "../preview/preview-for-reader.ts";
 export { planningClient } from "../preview/preview-lookups.ts";
 export { previewUndo } from "../preview/preview-undo.ts";
+export { awaitTakenInstances } from "../take-over/await-instances.ts";
 export { planTakeOver, type TakeOver } from "../take-over/plan-take-over.ts";
 export { takeOverKinds } from "../take-over/take-over.ts";
 export type { KindStatistics, KindsControllerOptions } from "./definitions/kind-runners.ts";

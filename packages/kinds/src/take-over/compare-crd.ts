@@ -27,6 +27,11 @@ export function findMismatches(spec: KindSpec, crd: KubernetesObject): readonly 
       (setting) =>
         `its ${setting} is ${spec[setting]}, unlike that of ${title}. Write ${setting}: "${textAt(present, setting)}".`,
     );
+  const group = textAt(crd, "spec", "group");
+  if (group !== spec.group)
+    mismatches.push(
+      `its group is ${spec.group}, unlike that of ${title}. Write ${group} in apiVersion, or publish a new kind without --adopt.`,
+    );
   const missing = servedVersions(crd).filter((version) => !servedVersions(instanceCrd(spec)).includes(version));
   if (missing.length > 0)
     mismatches.push(

@@ -1,9 +1,10 @@
 /** What a plan says about the instances of a take-over, beside the changes to their children. */
 import { shortName } from "@slipway/deploy/engine";
-import { formatReference, type ObjectRef, objectsAt, textAt } from "@slipway/objects";
+import { byCodeUnit, formatReference, type ObjectRef, objectsAt, textAt } from "@slipway/objects";
 import { foldTexts, groupBy, shellWord } from "@slipway/objects/facts";
 import { countInstances, listSome } from "../definition/names.ts";
-import { kroParentKindOf } from "./kro.ts";
+import { isEditedSinceAdopted } from "../record/adopted-generation.ts";
+import { kroFinalizer, kroParentKindOf } from "./kro.ts";
 import type { InstanceTakeOver } from "./plan-instance.ts";
 
 /** Sentences by their topics, which are also the keys of `-o json`. */
@@ -26,10 +27,7 @@ export function describeInstances(all: readonly InstanceTakeOver[], finalizers: 
   const children = all.flatMap(({ taken }) => taken).length;
   return {
     taken: [`the CRD, ${countInstances(all.length)} and ${children} ${children === 1 ? "child" : "children"}`],
-    edited: naming(
-      ({ state }) => state === "edited",
-      "the old controller has not applied the last edit, and the kind will",
-    ),
+    edited: naming(({ state }) => state === "edited", "the kind will apply the last edit, even if that restarts pods"),
     new: naming(({ state }) => state === "ordered", "no child was found, so the kind installs it"),
     deleted: [
       ...naming(({ state }) => state === "deleted", "it is being deleted, and its children go with it"),
@@ -38,7 +36,9 @@ export function describeInstances(all: readonly InstanceTakeOver[], finalizers: 
         "the kind's delete hooks do not run",
       ),
     ],
-    leftAlone: counting((each) => each.left.map((ref) => `${nameOf(ref, each)} ${whyLeft(each)}`)),
+    leftAlone: counting((each) =>
+      each.left.map(({ ref, isOwned }) => `${nameOf(ref, each)} ${whyLeft(each, isOwned)}`),
+    ),
     kept: counting((each) =>
       each.taken.flatMap(({ ref, isKept }) => (isKept ? `${nameOf(ref, each)} will outlive its instance` : [])),
     ),
@@ -55,9 +55,10 @@ export function describeInstances(all: readonly InstanceTakeOver[], finalizers: 
   };
 }
 
-function whyLeft({ state, isWhole }: InstanceTakeOver): string {
+function whyLeft({ state, isWhole }: InstanceTakeOver, isOwned: boolean): string {
   if (!isWhole && state !== "deleted") return "is not rendered so far, and is taken once it is";
-  return state === "edited" ? "is not rendered; if the edit has dropped it, delete it yourself" : "is not rendered";
+  const fact = isOwned ? "is not rendered, and is still deleted with its instance" : "is not rendered";
+  return state === "edited" ? `${fact}; if the edit has dropped it, delete it yourself` : fact;
 }
 
 function describeFinalizers(all: readonly InstanceTakeOver[], removed: readonly string[]): readonly string[] {
@@ -76,6 +77,17 @@ export function describeLostConditions(all: readonly InstanceTakeOver[]): readon
   const types = new Set(
     all.flatMap(({ instance }) => objectsAt(instance, "status", "conditions").map((each) => textAt(each, "type"))),
   );
-  const lost = [...types].filter((type) => !["Ready", "Reconciling", "Stalled"].includes(type)).sort();
+  const lost = [...types].filter((type) => !["Ready", "Reconciling", "Stalled"].includes(type)).sort(byCodeUnit);
   return lost.length === 0 ? [] : [`conditions: ${listSome(lost)}`];
+}
+
+/** Refuses what looks like a typing mistake, because no later run can remove a finalizer. An interrupted one may have removed all. */
+export function findMistypedFinalizer(all: readonly InstanceTakeOver[], named: readonly string[]): readonly string[] {
+  const present = new Set(all.flatMap(({ instance }) => instance.metadata.finalizers ?? []));
+  const staying = [...present].filter((name) => name !== kroFinalizer && !attended.test(name));
+  const hasBegun = all.some(({ instance }) => isEditedSinceAdopted(instance) !== undefined);
+  if (hasBegun || named.length === 0 || staying.length === 0 || named.some((name) => present.has(name))) return [];
+  return [
+    `no instance has the finalizer ${named.join(" or ")}. Give --remove-finalizer one that they have: ${listSome(staying)}`,
+  ];
 }

@@ -1,6 +1,6 @@
 /** Finds the objects that belong to instances. Nothing says which resources an operator uses, so all are searched. */
 import { mapBounded, type Parent } from "@slipway/deploy/engine";
-import { ApiStatusError, formatApiVersion, type KubernetesObject, SlipwayError } from "@slipway/objects";
+import { ApiStatusError, byCodeUnit, formatApiVersion, type KubernetesObject, SlipwayError } from "@slipway/objects";
 import { groupBy, isControlledByOther, isOwnedBy } from "@slipway/objects/facts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { instanceLabel } from "../definition/names.ts";
@@ -64,7 +64,7 @@ export async function findChildren(
   });
   const byId = groupBy(found.flat(), ({ id }) => id);
   return {
-    unsearched: unsearched.sort(),
+    unsearched: unsearched.sort(byCodeUnit),
     of: (instance) =>
       [...new Set(idsOf(instance).flatMap((id) => byId.get(id)?.map(({ object }) => object) ?? []))].filter((each) =>
         belongsTo(instanceAsParent(instance, name), each),

@@ -45,6 +45,8 @@ function harmOf(
   if (content.length === 0) return undefined;
   if (restarts || ref.kind === "Pod") return "would restart";
   if (lostValues.length > 0) return `would lose the value of ${lostValues.join(", ")}`;
+  const removed = ref.kind === "ConfigMap" ? content.find(({ change }) => change === "removed") : undefined;
+  if (removed !== undefined) return `would lose ${removed.path}`;
   if (isCustom) return "would change, for which its controller may restart pods";
   const replicas = content.find(({ path }) => path === "spec.replicas");
   if (replicas?.change === "changed" && Number(replicas.after) < Number(replicas.before)) return "would lose pods";

@@ -1,5 +1,7 @@
 /** Decides whether an instance refuses a take-over. One whose tenant has acted does not, because its children are due to change anyway. */
+import { shortName } from "@slipway/deploy/engine";
 import { conditionOf, type KubernetesObject, type ObjectRef } from "@slipway/objects";
+import { isJob } from "@slipway/objects/facts";
 import type { SecretValues } from "@slipway/objects/secrets";
 import { formatKey } from "../definition/names.ts";
 import type { ReconcileOutcome } from "../definition/outcome.ts";
@@ -53,13 +55,18 @@ export function judgeInstance(compared: Compared, secrets: SecretValues): Instan
   return { ...shown, ...(hooks.length > 0 && { hooks }), ...(warnings.length > 0 && { warnings }) };
 }
 
+/** Whether the old controller has said that the instance is not ready. It may have said nothing. */
+export function wasUnready(instance: KubernetesObject): boolean {
+  return conditionOf(instance, "Ready") !== undefined && !wasReady(instance);
+}
+
 function wasReady(instance: KubernetesObject): boolean {
   return conditionOf(instance, "Ready")?.status === "True";
 }
 
 function findDifference(
   { context: { rendered } }: AdoptionPlan,
-  { changes, left }: Compared,
+  { instance, changes, left }: Compared,
 ): PreviewFailure | undefined {
   if (isProvisionalRender(rendered) && left.length > 0) {
     const cause = rendered.needs ?? rendered.missingKind ?? "the render is not complete";
@@ -68,7 +75,12 @@ function findDifference(
       message: `${cause}, so not all children can be compared. Mend that first, or render them without waiting.`,
     };
   }
-  const message = findHarm(changes, left);
+  // A time to live may have removed the Job, unless the old controller has not got that far.
+  const job = wasUnready(instance) ? undefined : changes.find(({ action, ref }) => action === "create" && isJob(ref));
+  const message =
+    findHarm(changes, left) ??
+    (job &&
+      `${shortName(job.ref)} would run, and may have run before. Make it an install hook, or add it in the next revision.`);
   return message === undefined ? undefined : { reason: "NotAllowed", message };
 }
 

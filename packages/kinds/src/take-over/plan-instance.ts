@@ -2,7 +2,7 @@
 import { isKept, isKeptByOthers, type Parent, type Reader } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject, type ObjectRef } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { eventsOf, keyOf } from "@slipway/objects/facts";
+import { eventsOf, isOwnedBy, keyOf } from "@slipway/objects/facts";
 import { SecretValues } from "@slipway/objects/secrets";
 import type { Revision } from "../definition/revision.ts";
 import { resourceNameOf } from "../instances/cache/resources.ts";
@@ -28,7 +28,7 @@ export interface InstanceTakeOver {
   readonly preview: InstancePreview;
   readonly taken: readonly { readonly ref: ObjectRef; readonly isKept: boolean }[];
   /** The children that the kind does not render. */
-  readonly left: readonly ObjectRef[];
+  readonly left: readonly { readonly ref: ObjectRef; readonly isOwned: boolean }[];
   /** Whether the render has shown all children. If not, a later one may want some of those in `left`. */
   readonly isWhole: boolean;
   /** The events of the rendered hooks. */
@@ -86,7 +86,7 @@ export async function planInstance(
       secrets,
     ),
     taken: taken.map((live) => ({ ref: refOf(live), isKept: willBeKept(live, parent, plan) })),
-    left: left.map(refOf),
+    left: left.map((live) => ({ ref: refOf(live), isOwned: isOwnedBy(instance, live) })),
     isWhole,
     hookEvents: plan?.pass.hooks.flatMap(({ body }) => eventsOf(body)) ?? [],
     seeds: plan?.seeds.length ? generatedSecretWith(parent, valuesOfSeeds(plan.seeds)) : undefined,

@@ -8,7 +8,7 @@ import type { KindDefinition } from "../definition/kind-definition.ts";
 import { controllerFieldManager, listSome } from "../definition/names.ts";
 import type { Revision } from "../definition/revision.ts";
 import { findStageProblems } from "../definition/stage-problems.ts";
-import { resourceNameOf } from "../instances/cache/resources.ts";
+import { resourceName, resourceNameOf } from "../instances/cache/resources.ts";
 import { findRevision } from "../operations/read-revisions.ts";
 import { findNestingCycle, isForeignCrd } from "../preview/definitions/compatibility.ts";
 import type { KindPreview } from "../preview/definitions/preview-kind.ts";
@@ -18,7 +18,12 @@ import { stateAfterPublishing } from "../preview/published-kinds.ts";
 import type { Renderer } from "../render/renderer.ts";
 import type { Access } from "./access.ts";
 import { findLostFeatures, findMisfit, findMismatches, hasStatusSubresource } from "./compare-crd.ts";
-import { describeInstances, describeLostConditions, type TakeOverFacts } from "./describe-instances.ts";
+import {
+  describeInstances,
+  describeLostConditions,
+  findMistypedFinalizer,
+  type TakeOverFacts,
+} from "./describe-instances.ts";
 import { findChildren } from "./find-children.ts";
 import {
   findLastingOwner,
@@ -61,8 +66,8 @@ export async function planTakeOver(
   const { client, signal, released, input, namedFinalizers } = options;
   const { spec, metadata } = definition;
   const access = { client, signal, kinds: await client.kinds({ signal }) };
-  const name = resourceNameOf(spec, access.kinds) || (metadata.name ?? "");
-  const crd = await client.get({ ...customResourceDefinitions, namespace: "", name }, { signal });
+  const { name } = metadata;
+  const crd = await findCrd(definition, access);
   if (crd === undefined || !isForeignCrd(crd)) return undefined;
   const revision = await findRevision(definition, undefined, access);
   const refused = (refusals: readonly string[]): TakeOver => ({
@@ -91,7 +96,7 @@ export async function planTakeOver(
     ...{ definition, crd, namedFinalizers, instances },
     preview: {
       revision: revision.name,
-      refusals: findSharedChildren(instances),
+      refusals: [...findSharedChildren(instances), ...findMistypedFinalizer(instances, namedFinalizers)],
       total: instances.length,
       moving: withNameClashes(instances.flatMap(({ state, preview }) => (state === "deleted" ? [] : preview))),
     },
@@ -109,6 +114,21 @@ export async function planTakeOver(
     requiredSteps: [...(await stepsForOuterKinds(stored, moving, access)), ...(await stepsToFreeCrd(crd, access))],
     advisedSteps: isOfKro(crd) ? [] : await stepsToStopOperator(spec, access),
   };
+}
+
+/** The CRD that the author means, even with a wrong plural, or with another group than kro's. */
+async function findCrd(
+  { metadata, spec }: KindDefinition,
+  { client, kinds, signal }: Access,
+): Promise<KubernetesObject | undefined> {
+  const read = (name = ""): Promise<KubernetesObject | undefined> =>
+    client.get({ ...customResourceDefinitions, namespace: "", name }, { signal });
+  const own = await read(resourceNameOf(spec, kinds) || metadata.name);
+  if (own !== undefined) return own;
+  const namesakes = await Promise.all(
+    kinds.filter(({ kind }) => kind === spec.kind).map((each) => read(resourceName(each))),
+  );
+  return namesakes.find((crd) => crd !== undefined && isOfKro(crd));
 }
 
 /** The CRD is written last, when it would be too late for a refusal. A user who may not write it can still plan. */

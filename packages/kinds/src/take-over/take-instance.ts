@@ -42,7 +42,7 @@ export async function takeInstance(
     };
     await changeObject(ref, writing, async (live) => belongsTo(parent, live) && takeChild(live, parent, how, writing));
   }
-  for (const ref of planned.isWhole || planned.state === "deleted" ? [] : planned.left)
+  for (const { ref } of planned.isWhole || planned.state === "deleted" ? [] : planned.left)
     await changeObject(ref, writing, (live) => consentToAdoption(live, instance, writing));
   return changeInstance(instance, writing, (live) => clearStatus(live, crd, writing));
 }

@@ -145,7 +145,7 @@ export function isForeignCrd(crd: KubernetesObject | undefined): boolean {
 /** Returns the refusal for a CRD that has the definition's name and is somebody else's. */
 export function findTakenCrd(crd: KubernetesObject | undefined): string | undefined {
   if (!isForeignCrd(crd)) return undefined;
-  return `the CRD ${crd?.metadata.name} exists, and was not made from a kind module. To take it over with its instances, plan with --adopt. Otherwise choose another plural or group.`;
+  return `the CRD ${crd?.metadata.name} exists, and was not made from a kind module. To take it over with its instances, or to finish doing so, plan with --adopt. Otherwise choose another plural or group.`;
 }
 
 /** Describes a chain of kinds that leads from a definition back to itself through `creates`. */
