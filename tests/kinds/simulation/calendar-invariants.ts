@@ -43,7 +43,7 @@ export function keepsCalendar(world: World): void {
 function findPassedOver(world: World, { instance, revision }: Move): Live | undefined {
   const { moves, controller, windows } = world;
   const isEarlier = (other: Live) => stageOf(world, other) < stageOf(world, instance);
-  // reference/instances.md: "A revision that changes no child needs no proof."
+  // reference/releases.md: "If a revision changes no child, no instance has to pass."
   const isProved = instance.kind === "Vault" || world.moves.hasBeenReady(revision, isEarlier);
   return world.all(instance.kind).find((other) => {
     if (!isEarlier(other) || stateOf(other) !== "True Ready" || other.status.revision === revision) return false;

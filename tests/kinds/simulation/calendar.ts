@@ -104,7 +104,7 @@ export const calendarSteps = {
       await world.time.pass(1_000);
       await world.time.during(world.operator.approve(true));
       await comeToRest(world);
-      // reference/instances.md: "the revision becomes stable only with a proof or with `resume`"
+      // reference/releases.md: "The revision becomes stable only when one passes, or with `resume`"
       if ((world.definition.status.rollout.gate?.reason ?? "Proof") !== "Proof")
         world.fail("a rollout ends, or says why not", `${messageOf(world.definition)}`);
     },

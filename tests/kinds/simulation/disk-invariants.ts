@@ -40,7 +40,7 @@ const layoutOf = (disk: Live) => Object.entries(layouts).find(([, each]) => isAl
 
 /** What the container would no longer find, unless the author has consented. */
 function findLostPath(before: Live, after: Live): string | undefined {
-  // reference/instances.md: "An author consents with an annotation: `slipway/unmount` for the first two rows"
+  // reference/data.md: "`ClaimUnmounted`, `ClaimCovered`, `NamespaceAbandoned` | `slipway/unmount`"
   if (after.metadata.annotations?.["slipway/unmount"] !== undefined) return undefined;
   const [had, has] = [mountsOf(before), mountsOf(after)];
   for (const file of files) {
@@ -53,7 +53,7 @@ function findLostPath(before: Live, after: Live): string | undefined {
   return undefined;
 }
 
-// reference/instances.md: "`slipway/prune: "true"` on the child or the claim for the next two"
+// reference/data.md: "`DataDeleted`, `ClaimsScaledAway` | `slipway/prune: "true"` on the child or the claim"
 export const losesReplicas = (before: Live, after: Live) =>
   after.spec.replicas < before.spec.replicas && ![before, after].some(isDisposable);
 
@@ -128,7 +128,7 @@ export class Disks {
     };
     const [had, has] = [mountsOf(before), mountsOf(after)];
     const [from, to] = [before.spec.replicas, after.spec.replicas];
-    // reference/instances.md: "Only a tenant's own edit or deletion removes data"
+    // reference/data.md: "Only a tenant's own edit or deletion removes data"
     if (!isAlike(had, has)) {
       this.#world.log(`${nameOf(after)} mounts ${JSON.stringify(has)}`);
       const isAsked = this.#spend(after, layoutOf(after));
@@ -155,17 +155,17 @@ export class Disks {
     const holder = (vault && world.nestedIn(app)) ?? app;
     const subject = `${nameOf(holder)} (${stateOf(holder)}: ${messageOf(holder)})`;
     const [last, move] = [this.#settled.get(uid), world.moves.of(app)];
-    // reference/instances.md: "Something else that `render` reads has changed along with the edit, or may have changed during a `need` or while no controller ran."
+    // reference/data.md: "Something else that `render` reads has changed along with the edit, or may have changed during a `need` or while no controller ran."
     const isSilent = world.moves.configOf(app.status.revision).release === silentRelease;
     const mayHaveRead = isSilent && !isRefused && world.controller.startedMs > (last?.atMs ?? 0);
-    // reference/instances.md: "An edit is still on its way to the child when a revision comes."
+    // reference/data.md: "An edit is still on its way to the child when a revision comes."
     // known-faults.md: "If an edit comes while the previous one is still on its way to a child, the data that they remove stays"
     const isDoubtful = mayHaveRead || this.#isHasty.get(keyOf(live.metadata));
     this.#isHasty.delete(keyOf(live.metadata));
     if (differs && last && last.move === move && !isDoubtful) world.fail(editRule, subject);
-    // reference/instances.md: "the revision is rejected before any instance has it"
+    // reference/data.md: "the revision is rejected before any instance has it"
     if (differs && last && isForeseeable(world, app, last)) world.fail(checkRule, subject);
-    // reference/instances.md: "the rest of the change is made, but the child or the replicas stay, and the instance's message says so"
+    // reference/data.md: "the rest of the change is made, but the child or the replicas stay, and the instance's message says so"
     // An instance that is not ready has its notes only among its findings.
     const notes = stateOf(holder).startsWith("True")
       ? []
@@ -178,7 +178,7 @@ export class Disks {
     return { isRefused };
   }
 
-  // reference/instances.md: "If an undo would unmount an instance's claim, that instance keeps the withdrawn revision."
+  // reference/data.md: "If an undo would unmount an instance's claim, that instance keeps the withdrawn revision."
   declinesUndo(app: Live): boolean {
     const world = this.#world;
     const { namespace, name = "" } = app.metadata;

@@ -79,7 +79,7 @@ function keepsStores(world: World): void {
     }
     if (before?.kind !== "StatefulSet" || isGoing(before) || !isGoing(after) || isRemoved(before.metadata.uid)) return;
     const fact = `${nameOf(before)} was deleted`;
-    // reference/instances.md: "Only the tenant's own edit or deletion removes such a child, and a revision that would delete it is rejected, unless the child has `slipway/prune: "true"`."
+    // reference/data.md: "Only a tenant's own edit or deletion removes data, unless the kind's author consents."
     if (!isDisposable(before) && !world.givenUp.has(keyOf(before.metadata))) world.fail(dataRule, fact);
     if (!announced.has(before.metadata.uid)) world.fail("a deletion of data leaves an Event", fact);
   });
@@ -91,7 +91,7 @@ function sparesForeignObjects(world: World): void {
     JSON.stringify(object, (key, value) => (["resourceVersion", "status"].includes(key) ? undefined : value));
   world.onChange((before, after) => {
     if (before === undefined || !isForeign(before) || world.removed.has(before.metadata.uid)) return;
-    // reference/instances.md: "An instance takes over an existing object only if that object has the annotation `slipway/adopt-into: KIND.GROUP/NAME`"
+    // reference/children.md: "An instance takes over an existing object only if that object has the annotation `slipway/adopt-into: KIND.GROUP/NAME`"
     if (contentOf(before) === contentOf(after) || hasConsent(after)) return;
     world.fail("no foreign object is touched", `${nameOf(before)} was ${after ? "changed" : "deleted"}`);
   });

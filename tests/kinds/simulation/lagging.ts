@@ -12,7 +12,7 @@ export function checkRolloutAtRest(world: World): void {
   const fail = (fact: string) => world.fail("a rollout ends, or says why not", fact);
   if (!/^True Ready|^False (RolloutStopped|RevisionRejected|Withdrawn), stalled/.test(state))
     fail(`the definition is ${state}: ${messageOf(definition)}`);
-  // reference/instances.md: "Their instances return to the last completed revision at once, and paused ones when their pause ends."
+  // reference/recovery.md: "Their instances return to the last completed revision at once, and paused ones when their pause ends."
   for (const app of world.all("App").filter((each) => !isPaused(each))) {
     const waits = definition.status.rollout.gate !== undefined && waitsAtGate(world, app);
     if (
@@ -25,7 +25,7 @@ export function checkRolloutAtRest(world: World): void {
 
 /** Whether an instance lacks the latest revision of its kind, and is not left out of the rollout. */
 function lags(world: World, instance: Live): boolean {
-  // reference/instances.md: "A paused or held instance keeps its revision"
+  // reference/releases.md: "A paused or held instance keeps its revision"
   // troubleshooting.md: "The instance is held, paused or skipped"
   if (world.moves.presentSinceMs(instance) === Infinity) return false;
   if (withdrawnOf(world.definition).includes(instance.status?.revision) && world.disks.declinesUndo(instance))
@@ -53,7 +53,7 @@ function waitsAtGate(world: World, app: Live): boolean {
   );
 }
 
-// reference/instances.md: "A tree gets all of it, inner instances first"
+// reference/releases.md: "Each Site gets the whole release, inner instances first"
 function waitsWithVault(world: World, app: Live): boolean {
   const vault = world.nestedIn(app);
   if (vault === undefined || !lags(world, vault)) return false;
@@ -62,7 +62,7 @@ function waitsWithVault(world: World, app: Live): boolean {
   return lacksApproval(world, vault, revision) || isClosed(world, vault, revision);
 }
 
-// reference/instances.md: "A kind's only instance moves at once, and instances that are ordered later wait for its proof."
+// reference/releases.md: "A kind's only instance moves at once, and instances that are ordered later wait until it has passed."
 function awaitsOnlyInstance(world: World, app: Live): boolean {
   const { definition, moves, operator } = world;
   const { revision, rollout } = definition.status;

@@ -120,7 +120,7 @@ export class Moves {
     const isLeftOut =
       spec?.rollout?.hold?.includes(namespace) || this.#world.operator.decisionsOn(status?.revision).skipped.has(key);
     const root = this.#world.rootOf(instance);
-    // reference/instances.md: "If the root is paused, or its kind holds the namespace, the whole tree keeps its revisions."
+    // reference/releases.md: "If the Site is paused, or its kind holds the namespace, they all keep their revisions."
     const isRootAway = root.kind !== instance.kind && this.presentSinceMs(root) === Infinity;
     const isAway = isGone || isGoing(instance) || isPaused(instance) || isLeftOut || isRootAway;
     const sinceMs = this.presentSinceMs(instance);
@@ -162,7 +162,7 @@ export class Moves {
     const rendered = (name: string) => renderedBy(this.configOf(name), instance.metadata.name ?? "", specs.get(key));
     return {
       ...{ instance, key, revision, from, atMs: Date.now() },
-      // reference/instances.md: "An instance that is down only because its kind has lost a right counts as ready."
+      // reference/schemas-and-rights.md: "an instance that is down only because its kind has lost a right counts as ready."
       worked: readinessOf(before) === "True" || hasLostRight(before),
       wasReady: stateOf(before) === "True Ready",
       changes: from === undefined || rendered(from) !== rendered(revision),

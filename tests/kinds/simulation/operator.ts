@@ -42,7 +42,7 @@ export class Operator {
       if (after?.kind === "KindDefinition" && was && was !== is) {
         this.#decisions.delete(is);
         const inner = world.definitionOf("Vault")?.status;
-        // reference/instances.md: "A skipped tree stays so while any revision of that release is under way."
+        // reference/recovery.md: "They are all skipped while any revision of that release is under way."
         if (after.spec.kind === "App" && inner?.completedRevisions?.includes(inner.revision) === false)
           for (const key of this.decisionsOn(was).skipped)
             if (world.all("Vault").some(({ metadata }) => keyOf(metadata) === key))

@@ -16,7 +16,7 @@ import type { World } from "./world.ts";
 
 /** Longer than the controller waits for anything: its longest wait is that for a wave. */
 const quietMs = (120 + progressDeadlineSeconds + 20) * 1000;
-// reference/instances.md: "An inner kind takes the smallest `maxWave`, and the longest `minReadySeconds` and deadline, of itself and the kinds above it."
+// reference/releases.md: "An inner kind takes the smallest `maxWave`, and the longest `minReadySeconds` and deadline, of itself and the kinds above it."
 /** The same while Vault rolls out, which has the default deadline. */
 const vaultQuietMs = (120 + 600 + 20) * 1000;
 const patienceMs = 20 * 60_000;
@@ -101,7 +101,7 @@ interface Expectation {
 function expectationOf(world: World, instance: Live): Expectation {
   const { namespace, name = "", deletionTimestamp } = instance.metadata;
   if (deletionTimestamp !== undefined) return { state: "gone" };
-  // reference/instances.md: "While an instance has the annotation `slipway/paused`, no child is changed"
+  // reference/children.md: "While an instance has the annotation `slipway/paused`, no child is changed"
   if (isPaused(instance)) return { state: "Unknown Paused" };
   const revision = world.find("ControllerRevision", { namespace: kindsNamespace, name: instance.status?.revision });
   if (revision === undefined) return { state: "on a stored revision" };
@@ -120,7 +120,7 @@ function expectationOf(world: World, instance: Live): Expectation {
   const liveOf = ({ kind, metadata }: Live) => world.find(kind, { namespace, name: metadata.name });
   // troubleshooting.md: "An object with a child's name is not this instance's. No child is added."
   if (children.map(liveOf).some(isForeign)) return { state: "False NotOwned, stalled" };
-  // reference/instances.md: "The children that do not need it are still applied. No child is deleted, except to make room in a quota."
+  // reference/children.md: "The children that do not need it are still applied. No child is deleted, except to make room in a quota."
   const refused = children.filter((each) => each.kind === "ConfigMap" && !liveOf(each));
   if (refused.length > 0 && isFull(world, namespace)) {
     // A Job changes only by being deleted, and the Deployment depends on it.
@@ -207,11 +207,11 @@ function awaitsReadiness(world: World, instance: Live, live: Live): boolean {
   return (
     // reference/kinds.md: "The other children and the status stay as they are, and nothing is pruned."
     waitsForNeed(world, instance) ||
-    // reference/instances.md: "If a remaining child depended on it, it stays until the other children are ready."
+    // reference/children.md: "If a remaining child depended on it, it stays until the other children are ready."
     live.kind === "Job" ||
-    // reference/instances.md: "A new revision | Once the other children are ready, and the `post-upgrade` hooks have passed"
+    // reference/children.md: "A new revision | Once the other children are ready, and the `post-upgrade` hooks have passed"
     (move?.from !== undefined && !move.hasBeenReady) ||
-    // reference/instances.md: "The new instance prunes such a child once it is ready."
+    // reference/children.md: "The new instance prunes such a child once it is ready."
     isInherited(world, live)
   );
 }
@@ -220,7 +220,7 @@ function awaitsReadiness(world: World, instance: Live, live: Live): boolean {
 function awaitsChange(world: World, instance: Live, live: Live): boolean {
   const { gate, needs } = world.specs.get(keyOf(instance.metadata)) ?? {};
   const { revision } = instance.status;
-  // reference/instances.md: "If its render reads anything beside the spec and config, or its bundle is too old to record what it reads, pruning waits for the next edit or revision."
+  // reference/children.md: "If its render reads anything beside the spec and config, or its bundle is too old to record what it reads, pruning waits for the next edit or revision."
   const mayVary = gate !== undefined || needs || world.moves.configOf(revision).release === silentRelease;
   const version = `${instance.metadata.uid} ${instance.metadata.generation} ${revision}`;
   if (!isInherited(world, live) || !mayVary) return false;

@@ -10,7 +10,7 @@ export function keepsTrees(world: World): void {
   for (const check of [movesInnerFirst, staysWithRoot]) check(world);
 }
 
-// reference/instances.md: "A tree gets all of it, inner instances first"
+// reference/releases.md: "Each Site gets the whole release, inner instances first"
 function movesInnerFirst(world: World): void {
   const { moves } = world;
   const hasTier = (revision: string | undefined) => revision !== undefined && moves.configOf(revision).hasTier === true;
@@ -18,15 +18,15 @@ function movesInnerFirst(world: World): void {
     if (instance.kind !== "App" || from === undefined || hasTier(from) || !hasTier(revision)) return;
     const vault = world.nestedIn(instance);
     const { caughtUpMs } = world.controller;
-    // reference/instances.md: "A paused or held instance keeps its revision"
+    // reference/releases.md: "A paused or held instance keeps its revision"
     if (vault === undefined || moves.presentSinceMs(vault) > caughtUpMs || hasTier(vault.status?.revision)) return;
-    // reference/instances.md: "and so does any revision of Site, which nests it, except as a fix for a broken tree"
+    // reference/recovery.md: "So does any revision of Site, except as a fix for a broken Site."
     if (!worked && stateOf(world.definitionOf("Vault") as Live).includes("RolloutStopped")) return;
     world.fail(innerFirstRule, `${key} moved before its Vault, which is ${stateOf(vault)}`);
   });
 }
 
-// reference/instances.md: "If the root is paused, or its kind holds the namespace, the whole tree keeps its revisions."
+// reference/releases.md: "If the Site is paused, or its kind holds the namespace, they all keep their revisions."
 function staysWithRoot(world: World): void {
   /** By the uid of an App, since when it has been paused or held. */
   const keptSince = new Map<string | undefined, number>();

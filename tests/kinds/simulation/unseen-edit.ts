@@ -51,7 +51,7 @@ export async function editUnseen(world: World, at: Place, { obstacle, change, to
   await comeToRest(world);
   const after = world.find("App", at);
   const stays = world.find("StatefulSet", store.metadata)?.metadata.uid === store.metadata.uid;
-  // reference/instances.md: "Something else that `render` reads has changed along with the edit, or may have changed during a `need` or while no controller ran."
+  // reference/data.md: "Something else that `render` reads has changed along with the edit, or may have changed during a `need` or while no controller ran."
   const isUnknown = obstacle === "waiting" || obstacle === "down";
   if (toggled !== undefined || (isUnknown && spec.gate !== undefined)) {
     if (!stays && !isDisposable(store))

@@ -27,7 +27,7 @@ export class WatchedMoves {
       if (conditionOf(world.definition, "Ready")?.reason !== "RolloutStopped") this.#blamed.clear();
       else for (const each of this.#open) if (each.downSinceMs < Infinity) this.#blamed.add(each);
     });
-    // reference/instances.md: "`resume` *excuses* the instances that have stopped the rollout: they keep the revision, and may stay down."
+    // reference/recovery.md: "It no longer counts the instances that have stopped it: they keep the revision, and may stay down."
     world.operator.onResume(() => {
       for (const move of this.#open)
         if (this.#blamed.has(move) || stateOf(move.instance) !== "True Ready") this.#excuse(move);
@@ -47,9 +47,9 @@ export class WatchedMoves {
   counted(revision: string): Move[] {
     const { moves, controller } = this.#world;
     return moves.to(revision).filter((move) => {
-      // reference/instances.md: "If the first instance is deleted, paused or held before it has proved the revision, another takes its place"
+      // reference/releases.md: "If the first instance is deleted, paused or held before it has passed, another takes its place"
       if (moves.presentSinceMs(move.instance) > Math.max(move.atMs, controller.caughtUpMs)) return false;
-      // reference/instances.md: "a failure after a tenant's edit counts until another instance of the stage has proved the revision"
+      // reference/releases.md: "A failure after a tenant's edit counts until another instance of the stage has passed"
       if (move.isEdited && (moves.completed.has(revision) || this.isProved(revision, move))) return false;
       return this.#open.has(move);
     });
@@ -63,14 +63,14 @@ export class WatchedMoves {
   #noteMove(move: Move): void {
     const { moves, definition } = this.#world;
     if (move.instance.kind !== "App" || move.from === undefined) return;
-    // reference/instances.md: "Their instances return to the last completed revision at once"
+    // reference/recovery.md: "Their instances return to the last completed revision at once"
     if (withdrawnOf(definition).includes(move.from) && moves.completed.has(move.revision)) return;
     if (move.revision !== definition.status.revision) return;
     this.#open.add(move);
     const last = moves.of(move.instance);
     const isBroken = last && this.#owed.has(last) && last.downSinceMs < Infinity && !last.isEdited;
-    // reference/instances.md: "Was down for a reason of its own | last | no | no"
-    // reference/instances.md: "Was ready, and keeps the same children | third | yes | no"
+    // reference/releases.md: "Was down for a reason of its own | last | no | no"
+    // reference/releases.md: "Was ready, and keeps the same children | third | yes | no"
     if ((move.wasReady && move.changes) || (isBroken && !moves.completed.has(move.from))) this.#owed.add(move);
   }
 
@@ -97,7 +97,7 @@ export class WatchedMoves {
     this.#owed.delete(move);
   }
 
-  // reference/instances.md: "An instance proves a revision by taking its change, staying ready"
+  // reference/releases.md: "An instance has passed when it has taken the revision's change, stayed ready"
   #mayProve({ revision, from = "", changes, wasReady, atMs }: Move): boolean {
     const { moves, controller } = this.#world;
     const seesPods = (controller.lagsUntil.get("Deployment") ?? 0) < atMs;

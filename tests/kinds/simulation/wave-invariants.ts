@@ -38,7 +38,7 @@ function takesOneDown(world: World, watch: WatchedMoves): void {
 /** The instances of one wave move together. One that follows later, or is one too many, belongs to the next wave. */
 function waitsForEarlierMoves(world: World, watch: WatchedMoves): void {
   world.moves.onMove((move) => {
-    // reference/instances.md: "An instance of the present wave that is unpaused, restored or ordered again still gets the revision, unless the rollout has stopped."
+    // reference/releases.md: "An instance of the present wave that is unpaused, restored or ordered again still gets the revision, unless the release has stopped."
     if (!watch.has(move) || move.isBack) return;
     const moved = world.moves.to(move.revision).filter((each) => watch.has(each) && !each.isBack);
     for (const { key, hasBeenReady, downSinceMs, atMs } of watch.down(move.revision)) {
@@ -59,14 +59,14 @@ function endsWithNoneDown(world: World, watch: WatchedMoves): void {
     const down = watch.down(after.status.revision).filter(({ downSinceMs }) => Date.now() - downSinceMs > writingMs);
     if (down.length > 0 && !(was && is))
       world.fail("earlier waves count", `the rollout went on although ${keysOf(down)} is down`);
-    // reference/instances.md: "A completed rollout is no longer watched."
+    // reference/releases.md: "A completed release is no longer watched."
     if (is === undefined) watch.close();
   });
 }
 
 function staysStopped(world: World, watch: WatchedMoves): void {
   let stop: { readonly revision: string; readonly culprits: string } | undefined;
-  // reference/instances.md: "the rollout stops until you run `slipway kinds resume` or `slipway kinds undo`, or publish another revision"
+  // reference/releases.md: "It stays stopped until you fix, undo or resume it."
   world.operator.onResume(() => (stop = undefined));
   world.onChange((before, after) => {
     if (after === undefined || after !== world.definition) return;
@@ -76,7 +76,7 @@ function staysStopped(world: World, watch: WatchedMoves): void {
     else if (stop !== undefined && (reason === "RollingOut" || reason === "Ready"))
       world.fail("no wave begins after a stall", `the rollout went on although ${stop.culprits} had stopped it`);
     if (reason !== "RolloutStopped" || conditionOf(before, "Ready")?.reason === reason) return;
-    // reference/instances.md: "another takes its place. If there is none, the rollout stops until some instance has proved it."
+    // reference/releases.md: "another takes its place. If there is none, the release stops until some instance has passed."
     const down = watch.down(revision);
     if (down.length > 0) stop = { revision, culprits: keysOf(down) };
   });
@@ -89,7 +89,7 @@ function needsProof(world: World, watch: WatchedMoves): void {
     if (watch.has(move) && move.wasReady && move.changes && !world.moves.completed.has(move.revision))
       tried = move.revision;
   });
-  // reference/instances.md: "the revision becomes stable only with a proof or with `resume`"
+  // reference/releases.md: "The revision becomes stable only when one passes, or with `resume`"
   world.operator.onResume(() => (tried = undefined));
   world.onChange((_before, after) => {
     const revision = after === world.definition ? after?.status?.revision : undefined;

@@ -19,14 +19,14 @@ export function judgeCommits(fleet: Fleet, fail: Fail): Judge {
         for (const tree of fleet.trees.values()) interrupted.add(tree);
       if (step.do !== "commit") return;
       const [codes, changed] = [{ ...publishedCodes(fleet), ...step.codes }, changedBy(step, fleet)];
-      // reference/instances.md: "Publishing a withdrawn revision again does not bring it back"
+      // reference/recovery.md: "Publishing a withdrawn revision again does not bring it back"
       const followsUndo = [...fleet.definitions.values()].some(isWithdrawn);
       isSpoiled ||= followsUndo || isMismatched(codes) || Object.values(codes).some(isFaulty);
       const fresh = changed.filter((kind) => !fleet.codes.has(revisionOf(kind, codes[kind] as Code)));
       for (const kind of changed) commits.set(kind, fresh.includes(kind) ? fresh : []);
     },
     accepted({ do: verb, kind, release }) {
-      // reference/instances.md: "the other revisions of that release halt"
+      // reference/recovery.md: "the other revisions of that release stop too"
       isSpoiled ||= verb === "pause" || (verb !== "approve" && !release);
       if (verb !== "undo" || !release) return;
       const commit = commits.get(kind) ?? [];
@@ -37,7 +37,7 @@ export function judgeCommits(fleet: Fleet, fail: Fail): Judge {
       if (kept.length > 0) fail("an undo takes back a whole commit", `the undo of ${kind}'s release has left ${kept}`);
     },
     atRest() {
-      // reference/instances.md: "and paused ones when their pause ends"
+      // reference/recovery.md: "and paused ones when their pause ends"
       for (const tree of isSpoiled ? [] : fleet.trees.values())
         if (
           isMismatched(tree.codes) &&

@@ -24,7 +24,7 @@ export function judgeDamage(fleet: Fleet, fail: Fail): Judge {
 
   return {
     before(step) {
-      // reference/instances.md: "If the first instance is deleted, paused or held before it has proved the revision, another takes its place."
+      // reference/releases.md: "If the first instance is deleted, paused or held before it has passed, another takes its place."
       excuse((tree) => isLeftOut(tree, fleet) || !fleet.trees.has(tree.key));
       if (step.do !== "commit") return;
       const codes = { ...publishedCodes(fleet), ...step.codes };
@@ -32,16 +32,16 @@ export function judgeDamage(fleet: Fleet, fail: Fail): Judge {
     },
     accepted(command) {
       if (command.do !== "resume") return;
-      // reference/instances.md: "they keep the revision, and may stay down"
+      // reference/recovery.md: "they keep the revision, and may stay down"
       excuse(isBroken);
-      // reference/instances.md: "the revision becomes stable only with a proof or with `resume`"
+      // reference/releases.md: "The revision becomes stable only when one passes, or with `resume`"
       for (const [kind, each] of fleet.definitions) {
         const hasCandidate = fleet.membersOf(kind).some(({ tree }) => !isBroken(tree) && !isLeftOut(tree, fleet));
         if (gateOf(each) === "Proof" || !hasCandidate) cleared.add(publishedOf(each));
       }
     },
     definitionChanged(kind) {
-      // reference/instances.md: "A revision that changes no child needs no proof."
+      // reference/releases.md: "If a revision changes no child, no instance has to pass."
       if (fleet.membersOf(kind).length === 0) cleared.add(publishedOf(fleet.definitionOf(kind)));
     },
     instanceChanged({ kind, tree, object }, before) {
@@ -50,7 +50,7 @@ export function judgeDamage(fleet: Fleet, fail: Fail): Judge {
       const code = fleet.codeOf(revision);
       if (former !== undefined && !breaks(tree, kind, code)) cleared.add(revision);
       if (former === undefined || cleared.has(revision)) return;
-      // reference/instances.md: "Every such instance must recover, so a fix that does not work stops there, and reaches nobody else."
+      // reference/recovery.md: "Every such instance must recover, so a fix that does not work stops there, and reaches nobody else."
       if ([...tree.members.keys()].some((each) => fails(each, { ...tree.codes, [kind]: fleet.codeOf(former) }))) return;
       const trees = (victims.get(revision) ?? new Set<Tree>()).add(tree);
       victims.set(revision, trees);

@@ -66,7 +66,7 @@ export function judgeGates(fleet: Fleet, fail: Fail): Judge {
     if (passage.leftOut.has(tree) || (passage.closed.has(tree) && awaitsWindow(tree, fleet) && !mayHurry))
       fail("a held, paused or closed tree stays", move);
     const declaring = staged.filter((each) => each === kind || each === tree.kind);
-    // reference/instances.md: "instance keeps its revision, and moves when its pause or hold ends"
+    // reference/releases.md: "instance keeps its revision, and moves when its pause or hold ends"
     if (declaring.length === 0 || passage.wasStable) return;
     const lacking = declaring.filter((each) => !passage.approvedBy.has(each));
     // reference/stages.md: "It passes an approval only once that instance has stalled or been down for 30 seconds."

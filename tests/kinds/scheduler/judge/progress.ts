@@ -92,9 +92,9 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
     if (gate === "Approval") return staged.length > 0 && trees().some(({ namespace }) => namespace === "bank");
     // reference/stages.md: "The instances of that namespace join a wave only during the window."
     if (gate === "Window") return trees().some((each) => awaitsWindow(each, fleet));
-    // reference/instances.md: "the revision becomes stable only with a proof or with `resume`"
+    // reference/releases.md: "The revision becomes stable only when one passes, or with `resume`"
     if (gate === "Proof") return hasLostTree || trees().some((each) => isLeftOut(each, fleet) || isBroken(each));
-    // reference/instances.md: "If there is none, the rollout stops until some instance has proved it."
+    // reference/releases.md: "If there is none, the release stops until some instance has passed."
     return hasLostTree && (gate === "Wait" || is("Stalled", definition));
   }
 
@@ -109,18 +109,18 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
 
   function judgeArrival(kind: KindName): void {
     const [tied, codes] = [tiedTo(kind), publishedCodes(fleet)];
-    // reference/instances.md: "After an undo, each halted kind waits for its own `kinds resume` or `kinds undo`"
+    // reference/recovery.md: "After an undo without that flag, each of the other kinds waits for its own `kinds resume` or `kinds undo`"
     if (tied.some((each) => isBad(each, codes) || halted.has(each) || isWithdrawn(fleet.definitionOf(each)))) return;
     // reference/return-on-failure.md: "If the correction is in a kind outside the release, publish it together"
     if (fleet.history.returns && isFixedApart) return;
     // reference/stages.md: "lets no further wave begin, also of later revisions, until `kinds resume` or `kinds undo`"
     if (wasPaused && tied.some((each) => gateOf(fleet.definitionOf(each)) === "Paused")) return;
     const active = fleet.membersOf(kind).flatMap(({ tree }) => (isLeftOut(tree, fleet) ? [] : tree));
-    // reference/instances.md: "`resume --skip` returns an instance to the stable revision"
+    // reference/recovery.md: "`resume --skip` returns an instance to the stable revision"
     const behind = active.filter((tree) => lags(kind, tree) && !skipped.has(tree.key));
     const down = behind.filter((tree) => victims.has(tree) || failsThrough(kind, tree));
     const said = `${kind} says ${says(fleet.definitionOf(kind))}`;
-    // reference/instances.md: "and is neither withdrawn, paused nor stopped"
+    // reference/recovery.md: "and is neither withdrawn, paused nor stopped"
     const isStoppedElsewhere = hasLostTree && [...victims].some((tree) => !lags(kind, tree));
     if (down.length > 0 && !isStoppedElsewhere)
       fail("a published fix arrives", `${down.map(describeTree)} stays down, and ${said}`);
@@ -144,14 +144,14 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
         if (isBad(kind, codes)) spoiled.add(kind);
       }
       if (news.length === kinds.length) for (const each of [halted, skipped]) each.clear();
-      // reference/instances.md: "Publishing a withdrawn revision again does not bring it back"
+      // reference/recovery.md: "Publishing a withdrawn revision again does not bring it back"
       for (const kind of news)
         if (withdrawnOf(fleet.definitionOf(kind)).includes(revisionOf(kind, codes[kind] as Code))) halt(kind);
     },
     accepted({ do: verb, kind, skip = [] }) {
       for (const key of skip) skipped.add(key);
       wasPaused ||= verb === "pause";
-      // reference/instances.md: "they keep the revision, and may stay down"
+      // reference/recovery.md: "they keep the revision, and may stay down"
       if (verb === "resume") victims.clear();
       if (verb !== "undo") return;
       for (const each of kinds) if (isWithdrawn(fleet.definitionOf(each))) changed.add(each);
@@ -159,7 +159,7 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
     },
     definitionChanged(kind, before) {
       const definition = fleet.definitionOf(kind);
-      // reference/instances.md: "A completed rollout is no longer watched."
+      // reference/releases.md: "A completed release is no longer watched."
       if (before && stableOf(before) !== stableOf(definition))
         for (const { tree, object } of fleet.membersOf(kind))
           if (runs(object) === stableOf(definition)) victims.delete(tree);

@@ -132,10 +132,10 @@ export function judgeProofs(fleet: Fleet, fail: Fail): Judge {
   function judgeCompletion(kind: KindName, trial: Trial): void {
     const { revision, moves } = trial;
     const event = `${revision} is stable`;
-    // reference/instances.md: "A revision that changes no child needs no proof."
+    // reference/releases.md: "If a revision changes no child, no instance has to pass."
     if (moves.some(({ tree }) => fleet.trees.has(tree.key)) && !moves.some(({ hasPassed }) => hasPassed))
       fail("only a pass proves", `${event}, and none of ${moves.map(({ tree }) => tree.key)} has passed`);
-    // reference/instances.md: "The plan names what no tree can try, and that holds up nothing."
+    // reference/releases.md: "The plan names what no instance can try, and that holds up nothing."
     const hasTried = ({ tree, object }: Member) =>
       runs(object) === revision && !tree.trouble && !trial.disturbed.has(tree) && !trial.broken.has(tree);
     if (fleet.codeOf(revision).verifier === "broken" && fleet.membersOf(kind).some(hasTried))
@@ -172,7 +172,7 @@ export function judgeProofs(fleet: Fleet, fail: Fail): Judge {
       const [trial, revision, former] = [trials.get(kind), runs(object), runs(before)];
       if (trial !== undefined && revision === trial.revision && former !== undefined && former !== revision) {
         const changes = changesOf(fleet.codeOf(former), fleet.codeOf(revision), tree);
-        // reference/instances.md: "Otherwise each release goes on by itself."
+        // reference/recovery.md: "Otherwise each release goes on by itself."
         const hasOtherFault = Object.entries(tree.codes).some(([each, code]) => each !== kind && isFaulty(code));
         const answers = !trial.broken.has(tree) || (isFaulty(fleet.codeOf(former)) && !hasOtherFault);
         const passing = verifiersOf(tree).filter(

@@ -3,8 +3,9 @@ import { expect, test } from "vitest";
 import { consequenceVerdicts } from "./verdicts.ts";
 
 test("the manual has the table that the controller decides by", () => {
-  const page = readFileSync(new URL("../../../../../docs/reference/instances.md", import.meta.url), "utf8");
-  const rows = [...page.matchAll(/\| `(\w+)` \| (\w+) \| (\w+) \| (\w+) \| (\w+) \| (\w+) \|$/gm)];
+  const page = readFileSync(new URL("../../../../../docs/reference/data.md", import.meta.url), "utf8");
+  const withCodeNames = page.replaceAll("| kept ", "| withheld ").replaceAll("| warned ", "| said ");
+  const rows = [...withCodeNames.matchAll(/\| `(\w+)` \| (\w+) \| (\w+) \| (\w+) \| (\w+) \| (\w+) \|$/gm)];
   const table = rows.map(([, reason, code, rollback, undo, edit, other]) => [
     reason,
     { code, rollback, undo, edit, other },

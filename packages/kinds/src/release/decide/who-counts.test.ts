@@ -29,7 +29,7 @@ const sorts: Readonly<Record<string, readonly Sort[]>> = {
   "Was down for a reason of its own": [{ before: down, state: "WasNotReady" }],
   "Was ready with the revision, and then edited": [{ state: "Edited" }],
   // `resume` ends the wave, so an excused instance is in none.
-  "Is excused": [{ state: "Changed", status: { excused: [key], wave: [] } }],
+  "Was resumed although it is down": [{ state: "Changed", status: { excused: [key], wave: [] } }],
   "Is paused, held or skipped": [
     { before: {}, state: "Changed", lasting: { isActive: false } },
     { before: {}, state: "Changed", lasting: { namespace: "held" } },
@@ -78,7 +78,7 @@ function stops(sort: Sort, status: Partial<RolloutStatus>): string {
     const instances = [moved(sort, down), ...others, instance("a/next")];
     return decide(given(instances, { ...status, ...sort.status })).status.stopped !== undefined;
   });
-  return unproved === proved ? (proved ? "yes" : "no") : unproved ? "until proved" : "once proved";
+  return unproved === proved ? (proved ? "yes" : "no") : unproved ? "until another passes" : "once another passes";
 }
 
 function cellsOf(sort: Sort): readonly string[] {
@@ -94,13 +94,13 @@ function cellsOf(sort: Sort): readonly string[] {
   ];
 }
 
-test("the manual's table says who counts in a rollout as the model does", () => {
-  const page = readFileSync(new URL("../../../../../docs/reference/instances.md", import.meta.url), "utf8");
-  const section = page.split(/^#+ /m).find((each) => each.startsWith("Who counts in a rollout")) ?? "";
+test("the manual's table says who counts in a release as the model does", () => {
+  const page = readFileSync(new URL("../../../../../docs/reference/releases.md", import.meta.url), "utf8");
+  const section = page.split(/^#+ /m).find((each) => each.startsWith("Who counts in a release")) ?? "";
   const [head, , ...rows] = [...section.replaceAll(/\[(.*?)\]\(.*?\)/g, "$1").matchAll(/^\| (.*) \|$/gm)].map(
     ([, row = ""]) => row.split(" | "),
   );
-  expect(head).toEqual(["The instance", "Moves", "Can stop its wave", "Can stop later waves", "Can prove"]);
+  expect(head).toEqual(["The instance", "Moves", "Can stop its wave", "Can stop later waves", "Can pass"]);
   expect(rows.map(([title]) => title)).toEqual(Object.keys(sorts));
   for (const [title = "", ...cells] of rows)
     for (const sort of sorts[title] ?? []) expect(cellsOf(sort), title).toEqual(cells);
