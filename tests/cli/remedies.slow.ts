@@ -1,7 +1,8 @@
 /** Provokes a message for each remedy of the table, takes the remedy from the printed text, follows it, and gets through in one round. */
 import { type JsonObject, memberAt, textAt } from "@slipway/objects";
 import { type RemedyName, remedyTable, splitRemedies } from "@slipway/objects/facts";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { crdOf } from "../take-over/old-objects.ts";
 import { openStage, type Stage } from "./remedy-stage.ts";
 
 interface Scene {
@@ -118,6 +119,37 @@ const store = (zone: string) => `
     versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema } }],
   } });
   object("operator.example/v1", "Store", "a", { spec: { zone: "${zone}" } });`;
+
+/** Something else owns the CRD that a kind is to take over. */
+const ownedCrd = (
+  marks: JsonObject,
+  fieldManager = "installer",
+  prepare?: (stage: Stage) => Promise<unknown>,
+): Scene => ({
+  repeats: true,
+  async provoke(stage) {
+    const crd = crdOf(stage.kind);
+    await stage.client.create({ ...crd, metadata: { ...crd.metadata, ...marks } }, { fieldManager });
+    await vi.waitFor(() => order(stage), 30_000);
+    await prepare?.(stage);
+    return stage.adopt();
+  },
+  through: isReady,
+});
+
+async function addGraphDefinition({ client, kind }: Stage) {
+  const crd = crdOf("ResourceGraphDefinition", { type: "object", "x-kubernetes-preserve-unknown-fields": true });
+  await client.create(
+    JSON.parse(JSON.stringify(crd).replaceAll("acme.example", "kro.run").replace("Namespaced", "Cluster")),
+  );
+  const graph = {
+    apiVersion: "kro.run/v1",
+    kind: "ResourceGraphDefinition",
+    metadata: { name: "app" },
+    spec: { schema: { group: "acme.example", kind } },
+  };
+  await vi.waitFor(() => client.create(graph), 30_000);
+}
 
 const scenes: Record<RemedyName, readonly [Scene, ...Scene[]]> = {
   KeepClaim: [
@@ -308,6 +340,17 @@ const scenes: Record<RemedyName, readonly [Scene, ...Scene[]]> = {
   Approve: [waiting("stages: [{ approval: true }],")],
   ApproveNow: [waiting("", `${inThreeDays} 02:00-04:00 UTC`)],
 
+  KeepCrd: [ownedCrd({ labels: { "kustomize.toolkit.fluxcd.io/name": "crds" } })],
+  UnlabelCrd: [ownedCrd({ labels: { "kro.run/resource-graph-definition-name": "app" } })],
+  UnannotateCrd: [
+    ownedCrd({ annotations: { "meta.helm.sh/release-name": "gone", "meta.helm.sh/release-namespace": "default" } }),
+  ],
+  DisownCrd: [
+    ownedCrd({ ownerReferences: [{ apiVersion: "installer.example/v1", kind: "Bundle", name: "app", uid: "1" }] }),
+    ownedCrd({}, "Terraform"),
+  ],
+  DeleteGraphDefinition: [ownedCrd({}, "kro", addGraphDefinition)],
+
   DeleteMember: [ofSet("settings('a'); claim('a')", "settings('a')", lacks("PersistentVolumeClaim/a"))],
   Recreate: [ofSet(store("east"), store("west"), has("Store/a", '"zone":"west"'))],
   NoHooks: [
@@ -347,7 +390,10 @@ test.concurrent.for(rows)("%s gets through as it is printed: scene %i", async ([
   }
   // The line that keeps the claims of a StatefulSet may come with one that lets it be replaced.
   const needed = remedies.filter(
-    (each) => each.name === name || (name === "KeepClaim" && each.name === "AllowReplacement"),
+    (each) =>
+      each.name === name ||
+      (name === "KeepClaim" && each.name === "AllowReplacement") ||
+      (name === "KeepCrd" && each.name === "UnlabelCrd"),
   );
   await stage.follow(needed, scene.repeats === true);
   await scene.through(stage);

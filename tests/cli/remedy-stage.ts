@@ -104,6 +104,13 @@ export async function openStage() {
       expect(code, output).toBe(expected);
       return output;
     },
+    /** Tries to take over the kind's CRD, and resolves to the refusal. */
+    async adopt() {
+      repeat = () => run("adopt", folder.kind(`${kind}.ts`, `kind: "${kind}"`), "--yes");
+      const { code, output } = await repeat({});
+      expect(code, output).toBe(1);
+      return output;
+    },
     /** Applies the objects of `body` as a set. */
     async apply(body: string, expected = 0, ...firstFlags: string[]) {
       const items: unknown[] = [];

@@ -2,6 +2,7 @@
 import { customResourceDefinitions } from "@slipway/controller/kinds";
 import { isInHelmRelease, markOf, ownerOf, trackerOf } from "@slipway/deploy/internal";
 import { type GroupKind, groupOf, type KubernetesObject, objectsAt, textAt, textsAt } from "@slipway/objects";
+import { remedy, shellWord } from "@slipway/objects/facts";
 import type { KindSpec } from "../definition/kind-definition.ts";
 import { resourceNameOf, resourceOf } from "../instances/cache/resources.ts";
 import { ifForbidden } from "../instances/cluster/faults.ts";
@@ -24,11 +25,11 @@ export function findLastingOwner({ metadata }: KubernetesObject): string | undef
 
 /** The steps after which nothing can change or delete the CRD any more, in their order. */
 export async function stepsToFreeCrd(crd: KubernetesObject, access: Access): Promise<readonly Step[]> {
-  const { name, ownerReferences = [] } = crd.metadata;
+  const { name = "", ownerReferences = [] } = crd.metadata;
   const owners = ownerReferences.map((each) => `${each.kind}/${each.name}`).join(" and ");
   const disown = {
     text: `Remove the CRD's owner references, because Kubernetes would delete it with ${owners}. Make sure that no controller puts them back.`,
-    command: `kubectl patch crd ${name} --type merge -p '{"metadata":{"ownerReferences":null}}'`,
+    command: remedy("DisownCrd", name, shellWord('{"metadata":{"ownerReferences":null}}')),
   };
   return [
     ...(owners === "" ? [] : [disown]),
@@ -47,7 +48,7 @@ async function stepsToLeaveKro(crd: KubernetesObject, { client, kinds, signal }:
   );
   const unlabel = {
     text: "Remove the label by which kro would delete the CRD, and all instances, with its ResourceGraphDefinition.",
-    command: `kubectl label crd ${crd.metadata.name} ${graphDefinitionLabel}-`,
+    command: remedy("UnlabelCrd", crd.metadata.name ?? "", graphDefinitionLabel),
   };
   const upgrade = {
     text: "Make sure that kro is 0.9.2 or later, or runs without --allow-crd-deletion. An earlier one deletes the CRD whatever its labels.",
@@ -57,29 +58,25 @@ async function stepsToLeaveKro(crd: KubernetesObject, { client, kinds, signal }:
     ...(crd.metadata.labels?.[graphDefinitionLabel] === undefined ? [] : [unlabel]),
     ...definitions.map((each) => ({
       text: `Once the CRD lacks kro's label, delete the ResourceGraphDefinition, also from ${trackerOf(each) ? `what ${trackerOf(each)?.name} applies` : "Git"}.`,
-      command: `kubectl delete resourcegraphdefinition ${each.metadata.name}`,
+      command: remedy("DeleteGraphDefinition", each.metadata.name ?? ""),
     })),
   ];
 }
 
-/** The annotations that keep Helm, Flux and Argo CD from pruning an object. */
-const keepMarks =
-  "helm.sh/resource-policy=keep kustomize.toolkit.fluxcd.io/prune=disabled argocd.argoproj.io/sync-options=Prune=false,Delete=false";
-
 async function stepsToLeaveTool(crd: KubernetesObject, access: Access): Promise<readonly Step[]> {
-  const { name } = crd.metadata;
+  const { name = "" } = crd.metadata;
   const mark = markOf(crd);
   const tool = mark?.name ?? ownerOf({ ...crd, metadata: { ...crd.metadata, ownerReferences: [] } }, "")?.name;
   if (tool === undefined) return [];
   const keep = {
     text: `Keep ${tool} from pruning the CRD.`,
-    command: `kubectl annotate crd ${name} --overwrite ${keepMarks}`,
+    command: remedy("KeepCrd", name),
   };
   const forget = {
     text: `Then remove the mark of ${tool}.`,
     command: mark
-      ? `kubectl ${mark.field === "label" ? "label" : "annotate"} crd ${name} ${mark.key}-`
-      : `kubectl patch crd ${name} --type merge -p '{"metadata":{"managedFields":[{}]}}'`,
+      ? remedy(mark.field === "label" ? "UnlabelCrd" : "UnannotateCrd", name, mark.key)
+      : remedy("DisownCrd", name, shellWord('{"metadata":{"managedFields":[{}]}}')),
   };
   // Helm's upgrade reads the policy from the live object, and its uninstall only from the chart. Without its mark, the release could not be found.
   if (await isInHelmRelease(crd, access.client, access))

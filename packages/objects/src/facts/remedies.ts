@@ -14,6 +14,11 @@ export type RemedyName =
   | "AllowPrune"
   | "AllowReplacement"
   | "RaisePruneLimit"
+  | "KeepCrd"
+  | "UnlabelCrd"
+  | "UnannotateCrd"
+  | "DisownCrd"
+  | "DeleteGraphDefinition"
   | "ReleaseClaim"
   | "RepointClaim"
   | "ReleaseChild"
@@ -50,6 +55,15 @@ export const remedyTable: Readonly<Record<RemedyName, { readonly form: string; r
   AllowPrune: { form: 'annotate(…, { "slipway/prune": "true" });', cost: "data" },
   AllowReplacement: { form: 'annotate(…, { "slipway/replace-on-change": "true" });', cost: "an interruption" },
   RaisePruneLimit: { form: "pruneLimit: 1", cost: "a check" },
+
+  KeepCrd: {
+    form: "kubectl annotate crd … --overwrite helm.sh/resource-policy=keep kustomize.toolkit.fluxcd.io/prune=disabled argocd.argoproj.io/sync-options=Prune=false,Delete=false",
+    cost: "nothing",
+  },
+  UnlabelCrd: { form: "kubectl label crd … …-", cost: "a check" },
+  UnannotateCrd: { form: "kubectl annotate crd … …-", cost: "a check" },
+  DisownCrd: { form: "kubectl patch crd … --type merge -p …", cost: "fields" },
+  DeleteGraphDefinition: { form: "kubectl delete resourcegraphdefinition …", cost: "an interruption" },
 
   ReleaseClaim: { form: "kubectl annotate … slipway/unmount=true", cost: "data" },
   RepointClaim: { form: "kubectl annotate … --overwrite slipway/data-path=…", cost: "data" },
