@@ -1,6 +1,6 @@
 import { ApiStatusError, failure, type KubeClient } from "@slipway/objects";
 import { untilAborted } from "@slipway/objects/cluster";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { kinds, patience, stateOf } from "../support/platform.ts";
 import { embedded, usePlatform } from "../support/sites.ts";
 
@@ -44,6 +44,50 @@ test("an edit does not wait until a new leader has listed all children, keeps it
   await platform().admin.delete(kind.at(kinds.configMap, "new"));
   release();
   await expect.poll(() => kind.names(kinds.configMap), patience).toEqual(["new"]);
+});
+
+/** Edits an instance while nobody leads, and returns what the next leader then does with ConfigMaps, in order. */
+async function editBetweenLeaders(holdWrites: (order: readonly string[]) => unknown): Promise<string[]> {
+  const kind = await platform().publish();
+  await kind.ready({ hasPods: false });
+  await platform().controller[Symbol.asyncDispose]();
+  const edited = await kind.order({ hasPods: false, note: "edited" });
+  const [client, order] = [await platform().site.asController(), [] as string[]];
+  const noting = (own: KubeClient): KubeClient => ({
+    ...own,
+    async apply(object, options) {
+      await holdWrites(order);
+      if (!options.dryRun) order.push("write");
+      return own.apply(object, options);
+    },
+    watch(watched, options) {
+      if (watched.kind === "ConfigMap" && options?.labelSelector) order.push("list");
+      return own.watch(watched, options);
+    },
+  });
+  platform().stopTime();
+  await platform().restart({
+    ...client,
+    as: (user) => (user.name.endsWith(kind.ref.name) ? noting(client.as(user)) : client.as(user)),
+  });
+  await kind.reach(edited, "True Ready");
+  await expect.poll(() => order, patience).toContain("list");
+
+  await platform().restart();
+  return order;
+}
+
+test("a new leader serves a waiting edit before it lists all children", async () => {
+  expect(await editBetweenLeaders(() => {})).toEqual(["write", "list"]);
+});
+
+test("an edit that hangs does not keep a new leader from listing the children", async () => {
+  const untilListed = (order: readonly string[]) =>
+    vi.waitUntil(() => {
+      platform().clock.advance(500);
+      return order.includes("list");
+    }, patience);
+  expect(await editBetweenLeaders(untilListed)).toEqual(["list", "write"]);
 });
 
 test("a new instance waits for the whole list, in which it may find objects to inherit", async () => {

@@ -154,7 +154,7 @@ test("the parses, steps of the scheduler and copies to the sandbox, and the requ
       "parses of children": 6,
       "parses of instances": 12,
       "requests": 2,
-      "steps of the scheduler": 2,
+      "steps of the scheduler": 1,
     }
   `);
 

@@ -6,6 +6,28 @@ import { order, place, rest, type WrittenHistory } from "./written-history.ts";
 const at = place("west/b");
 const ordered = order("west/b", {}, 6_000);
 
+/** The edit comes 10 ms before the list of children ends, so its pass is under way when that of the copy begins. */
+export const copyUnderNewLeader: WrittenHistory = {
+  name: "a copy restored into another namespace leaves the original's children alone while a new leader reads them",
+  timing: 1,
+  steps: [
+    order("east/a", {}, 6_000),
+    ["die", { atWrite: 1, lands: false, downMs: 1_000 }, 0],
+    order("west/b", {}, 300),
+    ["drill", { namespace: "east", keepsManagers: false }, 0],
+    ["lag", { kind: "Deployment", ms: 5_000 }, 4_990],
+    order("east/a", { image: "web:2", note: "y" }, 6_000),
+  ],
+  reaches: [
+    "STEP drill",
+    "the controller starts",
+    "!drill/",
+    'STEP order {"at":{"namespace":"east","name":"a"}',
+    "!writes: patch App east/a",
+    "writes: patch ConfigMap drill/a",
+  ],
+};
+
 export const pastBugs: readonly WrittenHistory[] = [
   {
     name: "a Job that runs after a restore does not run again after another, although its instance was never ready",
@@ -29,33 +51,7 @@ export const pastBugs: readonly WrittenHistory[] = [
       "!apply Job",
     ],
   },
-  {
-    name: "a copy restored into another namespace leaves the original's children alone while a new leader reads them",
-    timing: 816,
-    steps: [
-      order("east/c", { image: "web:5", replicas: 3, volume: true, extra: true }, 300),
-      order("east/a", { image: "web:3", volume: false, extra: true, migration: "migrate:2" }, 2_500),
-      ["restore", { namespace: "east", keepsManagers: true, fromGit: false, atRest: false }, 0],
-      order(
-        "west/b",
-        { image: "web:2", replicas: 2, note: "x", volume: true, extra: true, migration: "migrate:1" },
-        300,
-      ),
-      ["lag", { kind: "App", ms: 20_000 }, 2_500],
-      ["drill", { namespace: "east", keepsManagers: false }, 0],
-      order("east/b", { image: "broken", replicas: 2, volume: true, extra: true }, 10),
-      order("east/a", { image: "web:5", note: "y", volume: true, extra: true }, 60),
-      ["die", { atWrite: 3, lands: false, downMs: 1_000 }, 6_000],
-    ],
-    reaches: [
-      "STEP drill",
-      'STEP order {"at":{"namespace":"east","name":"a"}',
-      "!Deployment east/a",
-      "the controller starts",
-      "!App east/a is",
-      "writes: patch ConfigMap drill/a",
-    ],
-  },
+  copyUnderNewLeader,
   {
     name: "an instance that is replaced while the watches are cut leaves no anchor",
     timing: 274,

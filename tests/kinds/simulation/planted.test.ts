@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { editDisk, orderDisk, revise, reviseAndUndo } from "./disk-examples.ts";
 import type { History, Step } from "./history.ts";
 import { loadSimulation, type SourceEdit } from "./load.ts";
+import { copyUnderNewLeader } from "./past-bugs.ts";
 import { order, orderAll, place, rest } from "./written-history.ts";
 
 /** A mistake in the product's logic. */
@@ -244,6 +245,14 @@ const faults: readonly Fault[] = [
         ["drill", { namespace: "east", keepsManagers: true }, 0],
       ],
     },
+  },
+  {
+    name: "the children that were read for an edit go to a copy",
+    file: "kinds/src/instances/cache/child-cache.ts",
+    text: "const labelled =",
+    becomes: "if (assumed) return [...assumed.objects.values()]; const labelled =",
+    breaks: "no instance takes another's child",
+    history: copyUnderNewLeader,
   },
   {
     name: "after a lost watch, the cache keeps what was deleted meanwhile",

@@ -14,10 +14,10 @@ import type { KindRevisions } from "../release/stored/revisions.ts";
 import { openWaveOf } from "../release/stored/rollout-status.ts";
 import { areReadsCurrent } from "../render/read-record.ts";
 import { ContestedFields } from "./apply/contested-fields.ts";
+import { EarlyEdits } from "./cache/early-edits.ts";
 import { FreeChildNames } from "./cache/free-names.ts";
 import { unpackObject } from "./cache/packed-object.ts";
 import type { PassInputs } from "./cache/pass-cache.ts";
-import { preloadChildren } from "./cache/read-ahead.ts";
 import { type KindState, RunningKind, type RunningKindOptions } from "./cache/running-kind.ts";
 import { SeenDeletions } from "./cache/seen-deletions.ts";
 import { announceCollectedChildren } from "./deletion/deleted-data.ts";
@@ -81,8 +81,7 @@ export class InstanceController implements AsyncDisposable {
   readonly #deletions = new SeenDeletions();
   readonly #throttle = new ProgressThrottle();
   readonly #freeNames: FreeChildNames;
-  /** The edited instances, which alone get passes while the watches are listing. */
-  readonly #early = new Set<string>();
+  readonly #early = new EarlyEdits();
   #assigned: KindRevisions;
   #trees: TreeView | undefined;
   /** The new nested instances that wait for the view of the trees, because their trees decide on their revisions. */
@@ -121,6 +120,7 @@ export class InstanceController implements AsyncDisposable {
         else if (deleted === undefined) this.#queue.add(sweepPrefix + id);
       },
       marked: options.onMarked,
+      beforeChildren: () => this.#early.whenServed(host),
       lookupChanged: (key) => this.wake(key),
       stateChanged: () => {
         this.watchesChangedAtMs = host.now().getTime();
@@ -240,6 +240,7 @@ export class InstanceController implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#early.clear();
     await Promise.all([this.#queue.stop(), this.kind[Symbol.asyncDispose]()]);
   }
 
@@ -266,9 +267,7 @@ export class InstanceController implements AsyncDisposable {
     if (key.startsWith(sweepPrefix)) return void (await sweepLeftovers(key.slice(sweepPrefix.length), this.kind));
     for (const collection of this.#deletions.takeCollections(key))
       await announceCollectedChildren(collection, this.kind);
-    if (!this.kind.isListing) return this.#takePass(key);
-    using objects = this.#early.has(key) ? await preloadChildren(key, this.kind) : undefined;
-    return objects && (await this.#takePass(key));
+    return this.kind.isListing ? this.#early.serve(key, this.kind, () => this.#takePass(key)) : this.#takePass(key);
   }
 
   async #takePass(key: string): Promise<number | undefined> {

@@ -47,6 +47,11 @@ export interface RunningKindOptions {
   readonly onDataDeleted?: ((definition: string, instance: string, message: string) => void) | undefined;
 }
 
+interface KindListener extends ChildListener, LookupListener {
+  /** Called when the instances are listed. The children are listed once it resolves. */
+  readonly beforeChildren?: () => Promise<void> | undefined;
+}
+
 /** What the cluster says about a kind at one moment. */
 export interface KindState {
   readonly definition: KindDefinition;
@@ -89,7 +94,7 @@ export class RunningKind implements AsyncDisposable {
   #statusSchema: { readonly crd: KubernetesObject; readonly schema: StructuralSchema | undefined } | undefined;
   state: KindState;
 
-  constructor(state: KindState, options: RunningKindOptions, listener: ChildListener & LookupListener) {
+  constructor(state: KindState, options: RunningKindOptions, listener: KindListener) {
     const { client, childClient, host } = options;
     const { signal, end } = abortScope(options.signal);
     const [created, read] = options.watches
@@ -110,8 +115,8 @@ export class RunningKind implements AsyncDisposable {
     this.#cluster = new CachedClient({ ...quiet, client, transform: packInstance, after: never });
     this.#instanceStore = this.#cluster.objects(this.served.kind);
     this.instances = new InstanceCache(this.#instanceStore);
-    // No edit is seen before all instances are listed, so the many children must not slow that down.
-    const after = this.#instanceStore.whenComplete;
+    // The many children must slow down neither the list of instances, nor the edits that it shows.
+    const after = this.#instanceStore.whenComplete.then(listener.beforeChildren);
     this.#childCluster = new CachedClient({ ...quiet, client: childClient, selectionOf, transform: packChild, after });
     this.children = new ChildCache(this.#childCluster, created, listener);
     this.lookups = new LookupWatches(childClient, read, signal, listener);
