@@ -75,8 +75,12 @@ test("the project of init --platform passes its checks, has current imports, and
   await user.run(`npm init -y && npm install ${tarball} && npx slipway init --platform && npm install`, project);
   const report = await user.run("npm run check && npm test", project);
   const shipped = await user.run("cat node_modules/slipway/packages/cli/examples/platform/tests/*.test.mjs", project);
-  const declared = shipped.match(/^test\(/gm)?.length ?? Number.NaN;
-  expect(report).toContain(`pass ${findProgram("helm") ? declared : declared - 1}\n`);
+  const countOf = (pattern: RegExp): number => shipped.match(pattern)?.length ?? Number.NaN;
+  // pods.test.mjs repeats one test and its subtests for each kind. Without helm, it skips them for the Cache.
+  const perKind = 1 + countOf(/^ +await kind\.test\(/gm);
+  const kinds = (await user.run("grep -l defineKind kinds/*.ts", project)).trim().split("\n");
+  const declared = countOf(/^test\(/gm) + kinds.length * perKind;
+  expect(report).toContain(`pass ${findProgram("helm") ? declared : declared - 1 - perKind}\n`);
   const importAgain = `${findProgram("helm") ? "npm run import:chart && " : ""}npm run import:operator && npm run import`;
   await user.run(`cp -R kinds/imports ~/shipped && ${importAgain} && diff -r kinds/imports ~/shipped`, project);
   await user.run("npx slipway check kinds --env production", project);
