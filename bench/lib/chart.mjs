@@ -43,7 +43,7 @@ export function drawChart(results) {
   return { svg: drawPairs(pairs), words: words.join(" "), missing };
 }
 
-const [width, titleWidth, barWidth, barHeight, pairHeight] = [860, 290, 340, 15, 50];
+const [width, titleWidth, barWidth, barHeight, pairHeight] = [860, 290, 290, 15, 50];
 
 function drawPairs(pairs) {
   const height = pairs.length * pairHeight + 12;
