@@ -13,7 +13,7 @@ const module = (kind: string, properties: object, body: string, more = "") =>
 const publish = (set: string, ...modules: string[]) => run(0, "apply", ...modules, "--set", set, "--yes");
 const text = { type: "string" };
 
-test("the plan names the changes and the defaults that stay, and --dry-run changes nothing", async () => {
+test("the plan names the changes, the defaults that stay and a pause that ends, and --dry-run changes nothing", async () => {
   const site = (port: number, ingressClassName?: string) => {
     const spec = { ingressClassName, defaultBackend: { service: { name: "web", port: { number: 80 } } } };
     const route = { apiVersion: "networking.k8s.io/v1", kind: "Ingress", metadata: { name: "site" }, spec };
@@ -35,6 +35,9 @@ test("the plan names the changes and the defaults that stay, and --dry-run chang
   expect(plan).toMatch(
     /Not taken back\n.*default of spec.port goes from 8080 to 80, only for new instances.*\n.*without spec.ingressClassName/,
   );
+  expect(plan).not.toContain("pause");
+  await run(0, "kinds", "pause", "Site");
+  expect(await run(0, "kinds", "undo", "Site", "--dry-run")).toContain("This ends the pause of Site");
   expect(await run(0, "kinds", "status", "Site")).not.toMatch(/withdrawn/i);
 });
 

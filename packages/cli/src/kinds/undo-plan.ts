@@ -66,8 +66,10 @@ function formatPlan(
       ({ text, items }) => `${kind} ${listSome(items.map(({ instance }) => instance).sort(byCodeUnit))}: ${text}`,
     ),
   ]);
+  const paused = undone.filter((each) => textAt(each, "status", "rollout", "paused") !== "");
   return [
     `Plan to undo ${undone.map((each) => `revision ${textAt(each, "status", "revision")} of ${each.spec.kind}`).join(", ")}${skipped ? ` for ${printable(listSome(skipped))}` : ""}`,
+    ...paused.map(({ spec }) => `This ends the pause of ${spec.kind}, so its later revisions are released as usual.`),
     ...[...summariesOf(parts), ...detailsOf(parts, { hasColors, now: server.now() })].map(({ text }) => text),
     "",
     "Not taken back",
