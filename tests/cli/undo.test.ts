@@ -135,3 +135,18 @@ test("a rollback fails for a returned instance that is down, while another waits
   expect(await run(1, "rollback", "--set", "app", "--yes")).toContain("earlier code either: default/app");
   expect(await valueIn("app", "bank")).toBe("new");
 });
+
+test("after an undo, a remedy says what it brings back, and render --live knows the earlier code", async () => {
+  const [old, bad] = ["old", "bad"].map((value) => [
+    nesting("Shelf", "Crate", "{}", `"${value}"`),
+    module("Crate", {}, inner(value)),
+  ]) as [[string, string], [string, string]];
+  await publish("shelf", ...old);
+  await order("Shelf", "shelf");
+  await publish("shelf", ...bad);
+  await run(0, "kinds", "undo", "Shelf", "--release");
+  const refusal = await run(1, "apply", nesting("Shelf", "Crate", "{}", '"fixed"'), bad[1], "--set", "shelf", "--yes");
+  expect(refusal.replace(/\s+/g, " ")).toMatch(/any faulty revision of the other kinds.*resume Crate --release/);
+  expect(await run(0, "kinds", "render", old[0], "shelf", "--live")).not.toContain("runs other code");
+  expect(await run(0, "kinds", "render", bad[0], "shelf", "--live")).toContain("runs other code");
+});

@@ -69,7 +69,7 @@ export async function readLiveInstance(
     client,
     signal,
   );
-  const { group, version, kind, scope, creates, config, bundle } = published.spec;
+  const { group, version, kind, scope, creates, config } = published.spec;
   const namespace = scope === "Cluster" ? "" : wanted.namespace;
   const instance = await client.get({ group, version, kind, namespace, name: wanted.name }, { signal });
   if (instance === undefined) {
@@ -96,8 +96,10 @@ export async function readLiveInstance(
     replaced(await cluster.find(selectionOf(lookup, cluster.scopeOf(lookup.resource), { ...local.spec, namespace })));
   const inVersion = async (child: KubernetesObject, other: string): Promise<KubernetesObject | undefined> =>
     replaced([(await cluster.inVersion(child, other)) ?? []].flat())[0];
-  const isLatest = ["", textAt(published, "status", "revision")].includes(textAt(instance, "status", "revision"));
-  const runsSameCode = isLatest && isSameCode(bundle, local.spec.bundle);
+  // With the module at hand, the stored revision only decides on a warning, so a failed read is no error.
+  const running =
+    typeof source === "string" ? local : await withCodeOf(instance, published, client, signal).catch(() => undefined);
+  const runsSameCode = running !== undefined && isSameCode(running.spec.bundle, local.spec.bundle);
   const revision = { name: textAt(instance, "status", "revision"), code: local.spec };
   return {
     capabilities: local.spec.charts && (await capabilitiesFor(revision, { client, signal })),

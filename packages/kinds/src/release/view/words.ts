@@ -60,9 +60,10 @@ export function resumeCommand(kind: Kind): string {
 
 /** Says that a revision is withdrawn, and what to do. `resume` can bring back only the `latest` one. */
 export function withdrawnMessage(kind: string, revision: string, latest: string = revision): string {
+  const others = kind.endsWith(" --release") ? ", along with any faulty revision of the other kinds," : "";
   const advice =
     revision === latest
-      ? `release it again with: ${remedy("Resume", kind)}`
+      ? `release it again${others} with: ${remedy("Resume", kind)}`
       : `first remove its name from the KindDefinition's annotation ${withdrawnAnnotation}.`;
   return `revision ${revision} was withdrawn. Apply corrected code, or ${advice}`;
 }
