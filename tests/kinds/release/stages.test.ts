@@ -35,7 +35,8 @@ function write(release: number): string[] {
 async function run(line: string, code = 0) {
   const { host, stdout, stderr } = streams(folder.path);
   const env = { KUBECONFIG: folder.write("kubeconfig", cluster.kubeconfig) };
-  expect(await main(line.split(" "), { ...host, env }), stdout() + stderr()).toBe(code);
+  const server = { ...host.server, now: () => cluster.clock.now() }; // a plan says which windows are closed now
+  expect(await main(line.split(" "), { ...host, env, server }), stdout() + stderr()).toBe(code);
   return line.endsWith("json") ? stdout() : stdout() + stderr();
 }
 
