@@ -216,12 +216,15 @@ const release: readonly Row[] = [
   { name: "planted-breaks", minutes: 1, files: ["tests/compat/kept/planted.e2e.ts"], needs: ["build", "releases"] },
   { name: "image-node", minutes: 6, commands: [inFreshClone(nodeVersions.image)], needs: ["other-nodes"] },
   { name: "newest-node", minutes: 6, commands: [inFreshClone(nodeVersions.newest)], needs: ["other-nodes"] },
-  {
-    name: "upgrade-midway",
-    minutes: 11,
-    files: ["tests/compat/upgrade-*.e2e.ts"],
-    needs: [...built.needs, "releases"],
-  },
+  // These start many commands at once. As short suites they come late in the run, when the long ones with pods have ended.
+  ...["linked", "midway", "nested"].map(
+    (name): Row => ({
+      name: `upgrade-${name}`,
+      minutes: 4,
+      files: [`tests/compat/upgrade-${name}.e2e.ts`],
+      needs: [...built.needs, "releases"],
+    }),
+  ),
   ...[0, 1, 2].map((part) => hundredHistories(`histories-${part + 1}`, () => 1 + 100 * part)),
   linkedHistories("linked-histories", () => 1),
   { name: "scheduler", minutes: 15, files: ["tests/kinds/scheduler/histories.test.ts"], env: inFull },

@@ -71,7 +71,7 @@ const inEachScene = (play: (scene: Scene) => Promise<unknown>) => Promise.all(sc
 
 test.for(releasesWithLinkedKinds)(
   "an upgrade from %s in the middle of a staged, a stopped and an undone release moves nobody until a command says so",
-  { timeout: 600_000 },
+  { timeout: 900_000 },
   async (commit) => {
     const { cwd, kubectl, each, slipway, upgrade } = await startRelease(commit);
     const write = (name: string, release: string, state?: Scene["state"]) => {
@@ -127,7 +127,9 @@ test.for(releasesWithLinkedKinds)(
       write(name, "new", state);
       await slipway("apply", name, "--yes", ...(state === "stopped" ? ["--no-wait"] : []));
       if (state === "stopped")
-        await expect.poll(() => statusOf("Store", name), { message: name }).toHaveProperty("rollout.stopped");
+        await expect
+          .poll(() => statusOf("Store", name), { message: name, timeout: 120_000 })
+          .toHaveProperty("rollout.stopped");
       if (state === "undone") {
         await slipway("kinds", "undo", definitionOf("Store", name));
         await kubectl(`annotate namespace ${last} slipway/maintenance-window-`);

@@ -24,8 +24,11 @@ export async function startRelease(release: string) {
   linkPackages(cwd, checkout);
   const start = (port = "0") => startDev(checkout, cwd, ["--no-definitions"], { port });
   let server = await start();
+  // A test that fails may leave commands behind that still wait for the server.
+  const finished = new AbortController();
+  onTestFinished(() => finished.abort());
   const run = (program: string, ...args: string[]) =>
-    runProgram(program, args, { cwd, env: { ...process.env, KUBECONFIG: server.kubeconfig } });
+    runProgram(program, args, { cwd, env: { ...process.env, KUBECONFIG: server.kubeconfig }, signal: finished.signal });
   const kubectl = (line: string, ...more: string[]) => run("kubectl", ...line.split(" "), ...more);
   return {
     cwd,
