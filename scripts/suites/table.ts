@@ -73,7 +73,7 @@ const charts = ["tests/charts/*.test.ts"];
 const storedData = ["tests/compat/data*.test.ts"];
 const linters = ["tests/house/{lint,published,unused}.test.ts"];
 /** The slower tests of commands that rarely change. */
-const slowCommands = ["tests/cli/{history,import,kind-settings,leaving-helm,plan-sync}.test.ts"];
+const slowCommands = ["tests/cli/{history,import,kind-settings,kinds-adopt,leaving-helm,plan-sync,take-over}.test.ts"];
 /** A real server needs five times the CPU for these cases of kinds, so CI runs them on the embedded one. */
 const acceptance = [cluster("kinds"), cluster("kind-hooks", "kind-rollouts")];
 const embeddedAcceptance = ["tests/kinds/controller/acceptance.slow.ts"];
@@ -228,7 +228,7 @@ const release: readonly Row[] = [
   ...[0, 1, 2].map((part) => hundredHistories(`histories-${part + 1}`, () => 1 + 100 * part)),
   linkedHistories("linked-histories", () => 1),
   { name: "scheduler", minutes: 15, files: ["tests/kinds/scheduler/histories.test.ts"], env: inFull },
-  { name: "slow-commands", minutes: 5, files: slowCommands, needs: ["build"] },
+  { name: "slow-commands", minutes: 7, files: slowCommands, needs: ["build"] },
   ...sampled.map(restOf),
   { name: "cluster-releases", minutes: 2, files: clusters, args: ["-t", "a good release|a dead server"], ...built },
   { name: "install-sample", minutes: 3, files: start("install"), args: ["-t", "the tutorial"], ...packed },
