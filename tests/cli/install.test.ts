@@ -205,7 +205,7 @@ test("doctor says why the server's pods are not ready", async () => {
     setStatus(pod, { phase: "Pending", containerStatuses: [{ name: "server", state: { waiting: { reason } } }] });
   await waitFor("ImagePullBackOff");
   expect(await doctor()).toContain(
-    `error: ${subject}: 0 of 2 pods are ready: cozystack-api-x-x: ImagePullBackOff\n  Push the image`,
+    `error: ${subject}: 0 of 2 pods are ready: cozystack-api-x-x: ImagePullBackOff. Check the image's name and tag, and the pull secret\n  Push the image`,
   );
   await waitFor("CrashLoopBackOff");
   await setStatus(live, { replicas: 2, readyReplicas: 1 });

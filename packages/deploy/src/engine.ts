@@ -69,7 +69,16 @@ export { type ConditionHealth, judgeConditions } from "./readiness/condition-hea
 export { hookRules } from "./readiness/hook-rules.ts";
 export { isEarlierDeadline, untilDeadlineCountsMs } from "./readiness/outcomes.ts";
 export { podsBelow } from "./readiness/pods-below.ts";
-export { awaitsConsumer, diagnose, findPodTrouble, podsOf, type Reader, readingOnce } from "./readiness/reasons.ts";
+export {
+  awaitsConsumer,
+  diagnose,
+  type Explanation,
+  explainUnready,
+  findPodTrouble,
+  podsOf,
+  type Reader,
+  readingOnce,
+} from "./readiness/reasons.ts";
 export { hasLostReport } from "./readiness/status-history.ts";
 export {
   recordedReadiness,

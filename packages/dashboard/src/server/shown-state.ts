@@ -1,21 +1,23 @@
 import type { ObjectTree } from "@slipway/applications/explain";
 import type { KubernetesObject } from "@slipway/objects";
-import { isOfAction } from "@slipway/objects/facts";
+import { isOfAction, type PodCause, podCausesNamedIn } from "@slipway/objects/facts";
 import { isProtected } from "@slipway/objects/internal";
 import type { ObjectOf } from "./claims.ts";
 import { applicationGroup } from "./served-schemas.ts";
 
 type Verdict = Pick<ObjectTree, "state" | "message">;
 
-/** Reasons that Kubernetes retries forever, so a deployment goes on waiting. The dashboard shows them as failures. */
-const retried = /\b(?:\w+BackOff|ErrImage\w+|InvalidImageName|CreateContainer\w*Error)\b/;
+/** Kubernetes retries such a container forever, so a deployment goes on waiting. The dashboard shows it as a failure. */
+function isRetried({ fault }: PodCause): boolean {
+  return fault === "image" || fault === "container" || fault === "crash";
+}
 
 /** The words of kstatus, which the commands keep and the dashboard puts more plainly. No state depends on them. */
 const unobserved = /^\w+ generation is \d+, but latest observed generation is -?\d+$/;
 
 export function shownVerdict({ state, message }: Verdict): Verdict {
   return {
-    state: state === "waiting" && retried.test(message) ? "failed" : state,
+    state: state === "waiting" && podCausesNamedIn(message).some(isRetried) ? "failed" : state,
     message: message.replace(unobserved, "its controller has yet to report on the latest change"),
   };
 }

@@ -122,5 +122,5 @@ test.for([
   };
   expect(await findReason(pod, readerOf())).toBe(expected);
   const evicted = { ...pod, metadata: { name: "web", deletionTimestamp: "2030-01-01T00:00:00Z" } };
-  expect(await findPodTrouble(evicted, readerOf(), {})).toBe(expected);
+  expect((await findPodTrouble(evicted, readerOf(), {}))?.message).toBe(expected);
 });

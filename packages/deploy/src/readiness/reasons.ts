@@ -21,6 +21,8 @@ import {
   holdsUpRollout,
   isCustom,
   isInstance,
+  type PodCause,
+  podCauseOf,
   remedy,
 } from "@slipway/objects/facts";
 import { storableOutput } from "./container-output.ts";
@@ -63,24 +65,35 @@ export function readingOnce(client: Reader): Reader {
   };
 }
 
+/** Why an object is not ready. The message is for people, and code decides by the cause. */
+export interface Explanation {
+  readonly message: string;
+  /** What Kubernetes has reported, if the message quotes that. */
+  readonly cause?: PodCause | undefined;
+}
+
 /** Refines the readiness of an object that is not ready, using its pods and events. What cannot be read is left out. */
 export async function diagnose(
   object: KubernetesObject,
   readiness: Readiness,
   client: Reader,
   { leaving, ...options }: WayOutOptions,
-): Promise<Readiness> {
+): Promise<Readiness & Explanation> {
   if (readiness.state === "waiting" && (await awaitsConsumer(object, client, options).catch(() => false))) {
     return readinessOf(object, { awaitsConsumer: true });
   }
-  const reason = await findCause(object, client, options).catch(() => undefined);
+  const { message: reason, cause } = (await findExplanation(object, client, options).catch(() => undefined)) ?? {};
   const progress = readiness.message.replace(/\b(?:Available|Ready): (\d+)\/(\d+)$/, "$1 of $2 pods ready");
   // An event often repeats the message of the status, behind its reason.
   const isRepeated = progress !== "" && reason?.endsWith(progress) === true;
   // The old pods of a Deployment stay because of the new one's trouble, so their termination is not what it waits for.
   const lead = reason ? progress.replace(/\bPending termination: \d+$/, "a new pod is not ready") : progress;
   const message = [lead, isRepeated ? "" : reason].filter(Boolean).join(", ");
-  return { ...readiness, message: await withWayOut(message, object, client, { ...options, leaving }) };
+  return {
+    ...readiness,
+    cause,
+    message: await withWayOut({ message, cause }, object, client, { ...options, leaving }),
+  };
 }
 
 /** Explains from pods and events why an object is not ready, and what to do about a cause that lasts. */
@@ -89,15 +102,24 @@ export async function findReason(
   client: Reader,
   options: RequestOptions = {},
 ): Promise<string | undefined> {
-  const cause = await findCause(object, client, options);
-  return cause && withWayOut(cause, object, client, options);
+  return (await explainUnready(object, client, options))?.message;
 }
 
-async function findCause(
+/** Like {@link findReason}, with the cause as data. */
+export async function explainUnready(
+  object: KubernetesObject,
+  client: Reader,
+  options: RequestOptions = {},
+): Promise<Explanation | undefined> {
+  const found = await findExplanation(object, client, options);
+  return found && { ...found, message: await withWayOut(found, object, client, options) };
+}
+
+async function findExplanation(
   object: KubernetesObject,
   client: Reader,
   options: RequestOptions,
-): Promise<string | undefined> {
+): Promise<Explanation | undefined> {
   const { kind, metadata } = object;
   if (kind === "Pod") return (await worstOf([object], client, options)) ?? eventAbout([object], client, options);
   if (isCustom(object)) return (await findPodTrouble(object, client, options)) ?? eventAbout([object], client, options);
@@ -105,16 +127,15 @@ async function findCause(
   const { namespace = "" } = metadata;
   // The condition names the quota or the policy that refuses pods.
   const refusal = conditionOf(object, "ReplicaFailure");
-  if (refusal?.status === "True") return reasonAndMessage(refusal);
+  if (refusal?.status === "True") return quote(refusal);
   const { owners, own } = await readWorkload(object, client, options);
   const unready = own.filter((pod) => readinessOf(pod).state !== "ready");
   const stuck = kind === "StatefulSet" ? unready.find((pod) => holdsUpRollout(pod, object)) : undefined;
   if (stuck !== undefined) {
     const command = remedy("DeleteJobOrPod", `pod ${stuck.metadata.name} -n ${namespace}`);
     const fact = `${stuck.metadata.name} has an earlier template, and a StatefulSet does not replace pods that are not ready`;
-    return [await worstOf([stuck], client, options), `${fact}. If it does not recover: ${command}`]
-      .filter(Boolean)
-      .join("; ");
+    const { message, cause } = (await worstOf([stuck], client, options)) ?? {};
+    return { cause, message: [message, `${fact}. If it does not recover: ${command}`].filter(Boolean).join("; ") };
   }
   // Between two crashes, a workload and all its pods are ready.
   const trouble = await worstOf(readinessOf(object).state === "ready" ? own : unready, client, options);
@@ -126,7 +147,7 @@ export async function findPodTrouble(
   object: KubernetesObject,
   client: Reader,
   options: RequestOptions,
-): Promise<string | undefined> {
+): Promise<Explanation | undefined> {
   if (isInstance(object)) return undefined; // its own message names it
   const isTroubled = (pod: KubernetesObject): boolean =>
     (pod.metadata.deletionTimestamp === undefined || isOnLostNode(pod)) &&
@@ -214,7 +235,7 @@ async function worstOf(
   some: readonly KubernetesObject[],
   client: Reader,
   options: RequestOptions,
-): Promise<string | undefined> {
+): Promise<Explanation | undefined> {
   const troubles = some.flatMap((pod) => {
     const trouble = troubleOf(pod);
     return trouble === undefined ? [] : [{ ...trouble, pod }];
@@ -223,11 +244,11 @@ async function worstOf(
   const waiting = worst?.pod ?? some.find((pod) => claimsAwaitedBy(pod).length > 0);
   // The scheduler says only that a claim is unbound, or nothing while it waits for the volume.
   const claim = waiting && (await claimTrouble(waiting, client, options).catch(() => undefined));
-  if (claim !== undefined) return `${waiting?.metadata.name}: ${claim}`;
+  if (claim !== undefined) return { ...claim, message: `${waiting?.metadata.name}: ${claim.message}` };
   if (worst === undefined) return undefined;
-  const { pod, text, exit } = worst;
+  const { pod, message, cause, exit } = worst;
   const output = exit === undefined ? [] : storableOutput(exit, await findFailedProbe(exit, client, options));
-  return [pod.metadata.name, text, ...output].join(": ");
+  return { cause, message: [pod.metadata.name, message, ...output].join(": ") };
 }
 
 export async function findFailedProbe(
@@ -238,10 +259,9 @@ export async function findFailedProbe(
   return failedProbeOf(exit, await eventsOf(exit.pod, "type=Warning", client, options).catch(() => []));
 }
 
-interface Trouble {
+interface Trouble extends Explanation {
   /** Lower is worse. */
   readonly rank: number;
-  readonly text: string;
   readonly exit?: ContainerExit | undefined;
 }
 
@@ -257,7 +277,7 @@ function troubleOf(pod: KubernetesObject): Trouble | undefined {
   if (isOnLostNode(pod)) {
     // A StatefulSet, or a Job with a podFailurePolicy, replaces no pod that may still be running.
     const fact = `its node ${textAt(pod, "spec", "nodeName")} is lost or not ready`;
-    return { rank: 0, text: `${fact} (if the machine is gone for good, delete the Node)` };
+    return { rank: 0, message: `${fact} (if the machine is gone for good, delete the Node)` };
   }
   const status = isJsonObject(pod.status) ? pod.status : {};
   const exits = exitsOf(pod);
@@ -275,22 +295,32 @@ function troubleOf(pod: KubernetesObject): Trouble | undefined {
   const unscheduled = objects(status.conditions).find(
     ({ type, status: value }) => type === "PodScheduled" && value === "False",
   );
-  return unscheduled === undefined ? undefined : { rank: 3, text: reasonAndMessage(unscheduled) };
+  return unscheduled === undefined ? undefined : { rank: 3, ...quote(unscheduled) };
 }
 
 function containerTrouble(container: JsonObject, exit: ContainerExit | undefined): Trouble | undefined {
   const waiting = memberAt(container, "state", "waiting");
   if (isJsonObject(waiting) && waiting.reason !== "ContainerCreating" && waiting.reason !== "PodInitializing") {
     const why = exit === undefined ? "" : ` (${describeExit(exit)})`;
+    const { message, cause } = quote(waiting);
+    const rank = cause.fault === "crash" ? 1 : 0;
     // A kubelet repeats the pod's name, with its namespace and uid.
-    const text = reasonAndMessage(waiting).replace(/ pod=\S+\([\w-]+\)/, "") + why;
-    return { rank: waiting.reason === "CrashLoopBackOff" ? 1 : 0, text, exit };
+    const brief = message.replace(/ pod=\S+\([\w-]+\)/, "") + why;
+    return { rank, message: brief, cause: exit && cause.fault === "crash" ? causeOfExit(exit, cause) : cause, exit };
   }
-  return exit && { rank: 2, text: describeExit(exit), exit };
+  const ended = { reason: textAt(exit?.terminated, "reason"), fault: "crash" } as const;
+  return exit && { rank: 2, message: describeExit(exit), cause: causeOfExit(exit, ended), exit };
 }
 
-function reasonAndMessage({ reason, message }: JsonObject): string {
-  return [reason, message].filter((text) => typeof text === "string" && text !== "").join(": ");
+/** The reason of an exit, such as a lack of memory, says more than that the container has crashed. */
+function causeOfExit({ terminated }: ContainerExit, crash: PodCause): PodCause {
+  return { ...crash, fault: podCauseOf(textAt(terminated, "reason")).fault ?? crash.fault };
+}
+
+/** Explains with the reason and the message of a container's state, a condition or an Event. */
+function quote(report: JsonObject): Explanation & { readonly cause: PodCause } {
+  const [reason, message] = [textAt(report, "reason"), textAt(report, "message")];
+  return { message: [reason, message].filter(Boolean).join(": "), cause: podCauseOf(reason, message) };
 }
 
 const claims = { group: "", version: "v1", kind: "PersistentVolumeClaim" } as const;
@@ -310,7 +340,7 @@ async function claimTrouble(
   pod: KubernetesObject,
   client: Reader,
   options: RequestOptions,
-): Promise<string | undefined> {
+): Promise<Explanation | undefined> {
   for (const name of claimsAwaitedBy(pod)) {
     // The controller of kinds may list claims, but not get them.
     const { items } = await client.list(claims, { namespace: pod.metadata.namespace, signal: options.signal });
@@ -319,7 +349,8 @@ async function claimTrouble(
     const event = await findEvent([claim], client, options);
     if (event === undefined || event.reason === "WaitForFirstConsumer" || event.reason === "WaitForPodScheduled")
       continue;
-    return `its claim ${name} is not bound: ${reasonAndMessage(event)}`;
+    const { message, cause } = quote(event);
+    return { cause, message: `its claim ${name} is not bound: ${message}` };
   }
   return undefined;
 }
@@ -328,9 +359,9 @@ async function eventAbout(
   some: readonly KubernetesObject[],
   client: Reader,
   options: RequestOptions,
-): Promise<string | undefined> {
+): Promise<Explanation | undefined> {
   const event = await findEvent(some, client, options);
-  return event && reasonAndMessage(event);
+  return event && quote(event);
 }
 
 /** The latest Warning event of the first object that has one, or else a Normal event that names a cause. */

@@ -27,7 +27,7 @@ async function advice(message: string, { object = deployment(1, 1), leaving = []
     if (name === "mail") return { spec: { template: template("hub:5000/mail:1", "spool") } };
     return isDev ? { provisioner: "simulated.slipway.dev" } : Promise.reject(new Error("forbidden"));
   };
-  return (await withWayOut(message, object, { get } as never, { leaving })).slice(message.length);
+  return (await withWayOut({ message }, object, { get } as never, { leaving })).slice(message.length);
 }
 
 // The messages are those of kube-controller-manager and kube-scheduler.

@@ -13,7 +13,7 @@ import {
   type RequestOptions,
   textAt,
 } from "@slipway/objects";
-import { isInstance, isWorkload, remedy, shellWord, splitRemedies } from "@slipway/objects/facts";
+import { isInstance, isWorkload, type PodCause, remedy, shellWord, splitRemedies } from "@slipway/objects/facts";
 import { listFirst } from "@slipway/objects/internal";
 import { adviseOnClass, isSimulatedClass, simulatedProvisioner } from "../model/class-advice.ts";
 
@@ -41,7 +41,6 @@ const others: readonly (readonly [RegExp, string])[] = [
   [/exceeded quota: /, "Raise the quota, or delete claims that are no longer needed"],
   [/failed quota: .* must specify/, "Set these for each container, or give the namespace a LimitRange with defaults"],
   [/violates PodSecurity/, "Correct the pod, or the namespace's label pod-security.kubernetes.io/enforce"],
-  [/\b(?:ImagePullBackOff|ErrImagePull): /, "Check the image's name and tag, and the pull secret"],
   [/no storage class is set/, "Set the claim's storageClassName, or make a StorageClass the default"],
   [/didn't match Pod's node affinity\/selector/, "Label a node, or change the nodeSelector or the affinity"],
   [
@@ -60,7 +59,7 @@ const others: readonly (readonly [RegExp, string])[] = [
 
 /** Adds the way out to the message of an object that is not ready, if its cause is known to last. */
 export async function withWayOut(
-  message: string,
+  { message, cause }: { readonly message: string; readonly cause?: PodCause | undefined },
   object: KubernetesObject,
   reader: Pick<KubeClient, "get">,
   { leaving = [], signal }: WayOutOptions,
@@ -70,6 +69,7 @@ export async function withWayOut(
   const wayOut =
     (await findClassAdvice(message, reader, signal)) ??
     (await findShortageAdvice(message, object, reader, { leaving, signal })) ??
+    (cause?.fault === "image" ? "Check the image's name and tag, and the pull secret" : undefined) ??
     others.find(([pattern]) => pattern.test(message))?.[1];
   return wayOut === undefined ? message : `${message.replace(/\.$/, "")}. ${wayOut}`;
 }

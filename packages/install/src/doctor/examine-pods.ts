@@ -1,5 +1,7 @@
-import { findReason, readinessOf } from "@slipway/deploy";
+import { readinessOf } from "@slipway/deploy";
+import { explainUnready } from "@slipway/deploy/engine";
 import { numberAt } from "@slipway/objects";
+import { isRefusedPod, type PodCause } from "@slipway/objects/facts";
 import { deploymentKind, type InstallationPlace } from "../read-installation.ts";
 import { error, type Finding, warning } from "./finding.ts";
 
@@ -26,19 +28,25 @@ export async function checkPods({ client, namespace }: InstallationPlace, worklo
   if (state === "ready") return [];
   const ready = numberAt(deployment, "status", "readyReplicas") ?? 0;
   const fact = ready < wanted ? `${ready} of ${wanted} pods are ready` : "its rollout is not complete";
-  const reason = (await findReason(deployment, client)) ?? message;
-  return [(ready === 0 ? error : warning)(`${ref}: ${fact}: ${reason}`, remedyFor(reason, namespace, workload))];
+  const { message: reason = message, cause } = (await explainUnready(deployment, client)) ?? {};
+  return [(ready === 0 ? error : warning)(`${ref}: ${fact}: ${reason}`, remedyFor(cause, namespace, workload))];
 }
 
-function remedyFor(reason: string, namespace: string, { name, install }: Workload): string {
+function remedyFor(cause: PodCause | undefined, namespace: string, { name, install }: Workload): string {
   const pods = `-n ${namespace} -l app=${name}`;
-  if (/\b(?:ErrImage\w+|ImagePullBackOff|InvalidImageName)\b/.test(reason))
-    return `Push the image where the nodes can pull it, or name another with ${install} --image.`;
-  if (/\bOOMKilled\b/.test(reason)) return "Raise the memory limit of the Deployment.";
-  if (/\bCrashLoopBackOff\b|\bexit code\b/.test(reason)) return `Read why it ended: kubectl logs ${pods} --previous`;
-  if (/\bUnhealthy\b/.test(reason)) return `Read what it waits for: kubectl logs ${pods}`;
-  if (/\b(?:Unschedulable|FailedScheduling)\b/.test(reason))
-    return "Add a node that fits the pods, or make room on one.";
-  if (/\bFailedCreate\b/.test(reason)) return `Make the namespace admit the pods: kubectl describe replicasets ${pods}`;
-  return `Check the pods: kubectl describe pods ${pods}`;
+  if (cause && isRefusedPod(cause)) return `Make the namespace admit the pods: kubectl describe replicasets ${pods}`;
+  switch (cause?.fault) {
+    case "image":
+      return `Push the image where the nodes can pull it, or name another with ${install} --image.`;
+    case "memory":
+      return "Raise the memory limit of the Deployment.";
+    case "crash":
+      return `Read why it ended: kubectl logs ${pods} --previous`;
+    case "probe":
+      return `Read what it waits for: kubectl logs ${pods}`;
+    case "unscheduled":
+      return "Add a node that fits the pods, or make room on one.";
+    default:
+      return `Check the pods: kubectl describe pods ${pods}`;
+  }
 }

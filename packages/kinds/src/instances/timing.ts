@@ -1,5 +1,6 @@
 /** When an instance that waits is diagnosed, stalls, and is looked at again. */
 import { conditionOf, type KubernetesObject, type ObjectRef, textAt } from "@slipway/objects";
+import type { PodCause } from "@slipway/objects/facts";
 import type { Finding } from "../record/findings.ts";
 
 /** How long an instance waits before pods and events are read to say why. Most children are ready sooner. */
@@ -39,6 +40,8 @@ export function delayWhileWaiting(waitedMs: number, deadlineMs: number): number 
 export interface ChildWait {
   readonly message: string;
   readonly hasFailed: boolean;
+  /** Why a pod of the child does not run. @default nothing is known against its pods */
+  readonly cause?: PodCause | undefined;
   /** The child as the cluster has it. @default it does not exist yet */
   readonly live?: KubernetesObject | undefined;
   /** The innermost instance on the way to the cause, with which the message begins. @default the child is no instance */

@@ -8,11 +8,15 @@ import type { ObjectRef } from "@slipway/objects";
 type Found<Reason, Fact extends string = never> = { readonly reason: Reason } & Readonly<Record<Fact, string>>;
 type About<Reason, Fact extends string = never> = Found<Reason, Fact> & { readonly child: ObjectRef };
 
+/** Kubernetes' reason why the pod that a message names does not run. Earlier releases did not store it. */
+export type OfPod = { readonly podReason?: string };
+
 export type Finding = Circumstances &
   (
     | Found<"Paused" | "RevisionMissing" | "GrowthForbidden" | "ChartPostponed" | "Unwatched">
     | Found<"WatchForbidden" | "RenderFailed" | "SecretLost" | "NotAllowed" | "NotOwned" | "ApplyFailed", "message">
-    | Found<"Deleting" | "Waiting" | "KindNotServed" | "ValueNeeded" | "ChildFailed" | "ChildNotReady", "message">
+    | Found<"Deleting" | "Waiting" | "KindNotServed" | "ValueNeeded", "message">
+    | (Found<"ChildFailed" | "ChildNotReady", "message"> & OfPod)
     | Found<"HookRefused" | "HookRunning" | "DeleteHookRunning", "event" | "message">
     | Found<"HookFailed", "event" | "message" | "retry">
     | Found<"RightDropped", "message">
@@ -36,7 +40,7 @@ export type Finding = Circumstances &
     | About<"NewRevision", "revision" | "movedAt">
     | About<"DuplicateValue", "message">
     | About<"CopyStays", "message">
-    | About<"PodTrouble", "message">
+    | (About<"PodTrouble", "message"> & OfPod)
     | About<"OldTemplate", "old" | "all" | "why">
     | About<"ClaimUnmounted", "by">
     | About<"PodNotReplaced", "pod">

@@ -59,6 +59,14 @@ export {
 } from "./managed-fields.ts";
 export { metadataPatch } from "./metadata-patch.ts";
 export { isBeyondNamespace, isControlledByOther, isOwnedBy, otherOwnersOf } from "./owners.ts";
+export {
+  hasFailingContainer,
+  isRefusedPod,
+  type PodCause,
+  type PodFault,
+  podCauseOf,
+  podCausesNamedIn,
+} from "./pod-causes.ts";
 export { exceedsQuota, hasStatusCode, isDenial } from "./refusals.ts";
 export {
   type Remedy,

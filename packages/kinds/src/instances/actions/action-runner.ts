@@ -8,7 +8,7 @@ import {
   SlipwayError,
   shorten,
 } from "@slipway/objects";
-import { isCompleteJob, isHook, isInstance, isVerification, keyOf } from "@slipway/objects/facts";
+import { isCompleteJob, isHook, isInstance, isVerification, keyOf, podCauseOf } from "@slipway/objects/facts";
 import {
   type ActionRecord,
   actionRecordAnnotation,
@@ -164,8 +164,10 @@ export class ActionRunner {
         run.isStarted || fault === "outage" || (fault !== undefined && this.#sinceMs(run.startTime) < briefFaultMs);
       // Policies for pods often refuse the Job already.
       const obstacle = !mayPass && isWriteRefusal(error) ? "fault" : undefined;
+      const cause = podCauseOf("FailedCreate", error instanceof Error ? error.message : "");
       return {
         message: describeRequestError(step.target, error),
+        cause: obstacle !== undefined || cause.fault === "quota" ? cause : undefined,
         hasFailed: !mayPass,
         obstacle,
         recheckMs: diagnoseAfterMs,

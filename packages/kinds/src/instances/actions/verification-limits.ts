@@ -1,6 +1,7 @@
 /** When a verification that has not finished is over all the same. Other actions may take any time. */
 
 import { memberAt, numberAt, textAt } from "@slipway/objects";
+import { isRefusedPod, type PodFault } from "@slipway/objects/facts";
 import { type ChildWait, diagnoseAfterMs } from "../timing.ts";
 
 /** What a step of an action waits for, or why it has failed. */
@@ -20,9 +21,8 @@ interface Obstacle {
   readonly patienceMs: number;
 }
 
-/** The reasons of a kubelet that cannot get the image, the settings or a volume of a container. */
-const startFault =
-  /, [\w.-]+: (?:ErrImage\w+|ImagePullBackOff|ImageInspectError|InvalidImageName|RegistryUnavailable|SignatureValidationFailed|CreateContainer\w*Error)\b|, FailedMount: .*(?:not found|non-existent)/;
+/** The faults that keep a pod from starting, and that waiting does not end. */
+const startFaults: ReadonlySet<PodFault> = new Set(["missing", "image", "container", "mount", "refused"]);
 
 /**
  * Ends the wait of a verification that is past its deadline, or whose pod does not start.
@@ -45,21 +45,17 @@ export function limitVerification(wait: ActionStepWait, runMs: number, deadlineM
   return { live, hasFailed: true, message: `it has not finished within ${deadlineMs / 1000} seconds: ${message}` };
 }
 
-/** A Job's status does not say why it has no running pod. The wait's message quotes that from the pod, or from an Event. */
-function findObstacle(
-  { live, message, hasFailed, obstacle }: ActionStepWait,
-  deadlineMs: number,
-): Obstacle | undefined {
+/** A Job's status does not say why it has no running pod. The wait has that cause from the pod, or from an Event. */
+function findObstacle({ live, cause, hasFailed, obstacle }: ActionStepWait, deadlineMs: number): Obstacle | undefined {
   const hasPod = (state: string): boolean => Boolean(numberAt(live, "status", state));
   if (hasPod("ready") || (hasFailed && hasPod("failed"))) return undefined;
+  // The Event of a refusal is still there when a later pod was admitted.
+  const fault = cause && isRefusedPod(cause) && hasPod("active") ? undefined : cause?.fault;
   // A quota counts the previous Job and replaced pods for a moment.
-  if (!hasPod("active") && /\b(?:exceeded quota|failed quota|status unknown for quota): /.test(message))
-    return { is: "room", patienceMs: 15_000 };
+  if (fault === "quota") return { is: "room", patienceMs: 15_000 };
   if (hasPod("failed")) return undefined;
-  const isRefused = obstacle === "fault" || (!hasPod("active") && message.includes(", FailedCreate: "));
-  if (isRefused || startFault.test(message)) return { is: "fault", patienceMs: 0 };
+  if (obstacle === "fault" || (fault !== undefined && startFaults.has(fault))) return { is: "fault", patienceMs: 0 };
   // A new node or a place in a queue may take minutes, and a new Job would begin that wait again.
-  const isQueued =
-    memberAt(live, "spec", "suspend") === true || /, [\w.-]+: (?:Unschedulable|SchedulingGated)\b/.test(message);
+  const isQueued = memberAt(live, "spec", "suspend") === true || fault === "unscheduled";
   return isQueued ? { is: "room", patienceMs: deadlineMs } : undefined;
 }

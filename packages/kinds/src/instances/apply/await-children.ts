@@ -2,10 +2,10 @@ import type { Change } from "@slipway/deploy";
 import { findPodTrouble, storedFindingsOf } from "@slipway/deploy/engine";
 import { builtInScope, formatObjectKey, type KubernetesObject } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
-import { isCustom, isJob, managedFieldsOf } from "@slipway/objects/facts";
+import { isCustom, isJob, managedFieldsOf, type PodCause } from "@slipway/objects/facts";
 import { simulatedAnnotation } from "../../definition/names.ts";
 import type { ChildRecords } from "../../record/children.ts";
-import type { Finding, Findings } from "../../record/findings.ts";
+import type { Finding, Findings, OfPod } from "../../record/findings.ts";
 import { listsAllChildren } from "../render/extent.ts";
 import { type ChildWait, diagnoseAfterMs, unwatchedFinding } from "../timing.ts";
 import type { WrittenChildren } from "./write-children.ts";
@@ -27,10 +27,10 @@ export async function awaitChildren(written: WrittenChildren): Promise<JudgedChi
 
 export function findUnreadyChild({ plan, readiness, waitingFor }: JudgedChildren): Findings {
   if (waitingFor === undefined) return plan.changes.some(isLeftToForeignAutoscaler) ? [unwatchedFinding] : [];
-  const { message, hasFailed, live, from, recheckMs } = waitingFor;
+  const { message, hasFailed, live, from, cause, recheckMs } = waitingFor;
   const child = live && refOf(live);
   const findings: Finding[] = [
-    { reason: hasFailed ? "ChildFailed" : "ChildNotReady", child, from, message, recheckMs },
+    { reason: hasFailed ? "ChildFailed" : "ChildNotReady", child, from, message, recheckMs, ...factsOf(cause) },
   ];
   if (hasFailed && child && isJob(child)) findings.push({ reason: "JobFailed", child });
   // A verdict also expires while another finding leads.
@@ -55,10 +55,15 @@ export async function findOtherPodTrouble(judged: JudgedChildren, children: Chil
     const child = live.get(key);
     if (child === undefined || child.metadata.uid === waitingFor?.live?.metadata.uid) continue;
     if (!isCustom(child) && (readiness.isReady(key) || !readiness.has(key))) continue;
-    const message = await findPodTrouble(child, reader, { signal });
-    if (message !== undefined) findings.push({ reason: "PodTrouble", child: ref, message }, unwatchedFinding);
+    const { message, cause } = (await findPodTrouble(child, reader, { signal })) ?? {};
+    if (message !== undefined)
+      findings.push({ reason: "PodTrouble", child: ref, message, ...factsOf(cause) }, unwatchedFinding);
   }
   return findings;
+}
+
+function factsOf(cause: PodCause | undefined): OfPod {
+  return cause?.fault === undefined ? {} : { podReason: cause.reason };
 }
 
 function isLeftToForeignAutoscaler(change: Change): boolean {

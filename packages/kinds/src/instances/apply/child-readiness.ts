@@ -4,6 +4,7 @@ import {
   awaitsConsumer,
   type ChildRecord,
   diagnose,
+  type Explanation,
   hasLostReport,
   podsOf,
   type RecordEntry,
@@ -31,6 +32,7 @@ import {
   isInstance,
   isJob,
   isWorkload,
+  podCauseOf,
   rollsOut,
   storedFindingsOf,
   untilSteadyMs,
@@ -224,7 +226,8 @@ export class ChildReadiness {
       const { live, readiness: known, notes } = this.#verdicts.get(target.key) ?? {};
       if (live === undefined || known === undefined) continue;
       const hasFailed = known.state === "failed";
-      const readiness = diagnoses || hasFailed ? await diagnose(live, known, reader, { signal }) : known;
+      const readiness: Readiness & Explanation =
+        diagnoses || hasFailed ? await diagnose(live, known, reader, { signal }) : known;
       // A claim that waits for a pod says less than the workload that fails to make one.
       if (readiness.state === "ready" && target !== unready.at(-1)) continue;
       const message = diagnoses ? withRemedy(readiness, overruleByKind) : readiness.message;
@@ -234,10 +237,10 @@ export class ChildReadiness {
       const reason = isCustom(live) ? textAt(complaint, "reason") : "";
       // The author's text from `readyWhen` is followed by the operator's reason and message, unless it already quotes that message.
       const [lead, detail] = message.includes(operatorMessage) ? ["", message] : [message, operatorMessage];
-      const wait = { hasFailed, live, recheckMs: this.recheckMs };
+      const wait = { hasFailed, live, cause: readiness.cause, recheckMs: this.recheckMs };
       if (lead === "" && isInstance(live)) return { ...wait, ...quoteNested(live, reason, detail) };
-      const cause = [formatReference(target.ref), lead, reason !== detail && reason, detail].filter(Boolean).join(": ");
-      return { ...wait, message: cause };
+      const parts = [formatReference(target.ref), lead, reason !== detail && reason, detail];
+      return { ...wait, message: parts.filter(Boolean).join(": ") };
     }
     const absent = leaving ?? targets.find(({ key }) => !this.has(key));
     const fact = leaving === undefined ? "not applied yet" : "the old one is being deleted";
@@ -246,11 +249,20 @@ export class ChildReadiness {
 }
 
 /** Names only the innermost instance before the cause, however many lie between. Its reason `Waiting` would add nothing. */
-function quoteNested(nested: KubernetesObject, reason: string, message: string): Pick<ChildWait, "from" | "message"> {
-  const deeper = storedFindingsOf(nested)[0]?.from;
-  if (deeper !== undefined && message.startsWith(formatReference(deeper))) return { from: deeper, message };
+function quoteNested(
+  nested: KubernetesObject,
+  reason: string,
+  message: string,
+): Pick<ChildWait, "from" | "message" | "cause"> {
+  const [{ from: deeper, facts } = {}] = storedFindingsOf(nested);
+  const cause = facts?.podReason === undefined ? undefined : podCauseOf(facts.podReason, facts.message);
+  if (deeper !== undefined && message.startsWith(formatReference(deeper))) return { from: deeper, message, cause };
   const from = refOf(nested);
-  return { from, message: [formatReference(from), reason !== "Waiting" && reason, message].filter(Boolean).join(": ") };
+  return {
+    from,
+    cause,
+    message: [formatReference(from), reason !== "Waiting" && reason, message].filter(Boolean).join(": "),
+  };
 }
 
 function earliestOf(delaysMs: readonly (number | undefined)[]): number | undefined {

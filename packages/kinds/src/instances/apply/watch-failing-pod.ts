@@ -2,9 +2,10 @@
 
 import { podsBelow, podsOf, withNeeds } from "@slipway/deploy/engine";
 import type { KubernetesObject } from "@slipway/objects";
-import { objectsAt, textAt } from "@slipway/objects";
+import { textAt } from "@slipway/objects";
 import {
   exitsOf,
+  hasFailingContainer,
   isActivePod,
   isCompleteJob,
   isCustom,
@@ -18,16 +19,6 @@ import type { Findings } from "../../record/findings.ts";
 import { hookRunOf } from "../../record/hook-run.ts";
 import { diagnoseAfterMs } from "../timing.ts";
 import type { JudgedChildren } from "./await-children.ts";
-
-const failingReasons = [
-  "CrashLoopBackOff",
-  "ImagePullBackOff",
-  "ErrImagePull",
-  "ErrImageNeverPull",
-  "InvalidImageName",
-  "CreateContainerError",
-  "CreateContainerConfigError",
-];
 
 /** How often a pod is looked at while its time runs, in milliseconds. */
 const lookMs = 5_000;
@@ -82,9 +73,8 @@ function hasPresentTemplate(pod: KubernetesObject, owner: KubernetesObject): boo
 
 /** For much of its back-off, a kubelet shows a crashed container as terminated. */
 function isPodFailing(pod: KubernetesObject): boolean {
-  const containers = ["initContainerStatuses", "containerStatuses"].flatMap((list) => objectsAt(pod, "status", list));
   return (
-    containers.some((each) => failingReasons.includes(textAt(each, "state", "waiting", "reason"))) ||
+    hasFailingContainer(pod) ||
     exitsOf(pod).some(({ isPrevious, status }) => !isPrevious && Boolean(status.restartCount))
   );
 }

@@ -1,7 +1,15 @@
 /** The message of an instance that is not ready: its deepest cause, the remedy, and a count of the other causes. */
 
 import { formatReference } from "@slipway/objects";
-import { joinSentences, splitOrigin, splitRemedies, withOrigin } from "@slipway/objects/facts";
+import {
+  isRefusedPod,
+  joinSentences,
+  type PodCause,
+  podCauseOf,
+  splitOrigin,
+  splitRemedies,
+  withOrigin,
+} from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
 import { findingRows, sentencesOfFindings } from "./wording.ts";
@@ -21,9 +29,10 @@ export function describeFailure(causes: Findings, notes: Findings): string {
   const isAboutChildren = causes.some(({ reason }) => findingRows[reason].isAboutChildren);
   const unsaid = notes.filter((note) => !isQuoted(note, cause));
   const troubles = unsaid.filter((note): note is PodTrouble => isAboutChildren && note.reason === "PodTrouble");
-  const alike = troubles.filter((each) => cause.includes(faultOf(each)));
+  const known = said.flatMap((each) => podCauseIn(each) ?? []);
+  const alike = troubles.filter((each) => hasSameFault(each, known, cause));
   const others = troubles.filter((each) => !alike.includes(each));
-  const deeper = hasLastingFault.test(cause) ? [] : others.slice(0, 1);
+  const deeper = known.some(isOwnFault) ? [] : others.slice(0, 1);
   const belonging = unsaid.filter(
     (note) => findingRows[note.reason].followsAny || (isAboutChildren && belongsTo(causes, note)),
   );
@@ -42,12 +51,20 @@ export function describeSameFault(names: readonly string[]): string {
   return names.length === 0 ? "" : `${listSome(names, ", ", 3)} ${names.length === 1 ? "has" : "have"} the same fault`;
 }
 
-/** What no other child's pod can have caused, as opposed to a crash or a mere wait. */
-const hasLastingFault = /\b(?:ImagePullBackOff|ErrImage\w+|InvalidImageName|FailedCreate)\b/;
+function podCauseIn(finding: Finding): PodCause | undefined {
+  return "podReason" in finding && finding.podReason !== undefined ? podCauseOf(finding.podReason) : undefined;
+}
 
-/** The words after the pod's name, such as `ImagePullBackOff`. A scheduler and a claim have many faults behind the same first words. */
-function faultOf({ message }: PodTrouble): string {
-  return /^\S+: (\w+BackOff|.*)/.exec(message)?.[1] ?? message;
+/** Whether no other child's pod can have caused this, as opposed to a crash or a mere wait. */
+function isOwnFault(cause: PodCause): boolean {
+  return cause.fault === "image" || isRefusedPod(cause);
+}
+
+/** A scheduler and a claim have many faults behind one reason, so those are the same only if their words after the pod's name are. */
+function hasSameFault(trouble: PodTrouble, known: readonly PodCause[], said: string): boolean {
+  const { fault } = podCauseIn(trouble) ?? {};
+  if (fault === "image" || fault === "crash") return known.some((each) => each.fault === fault);
+  return said.includes(trouble.message.replace(/^\S+: /, ""));
 }
 
 function belongsTo(causes: Findings, note: Finding): boolean {

@@ -17,8 +17,8 @@ const samples: Record<string, Finding> = {
   disk: { reason: "GrowthForbidden" },
   differs: { reason: "ChildDiffers", child, message: "small" },
   kept: { reason: "Kept", child },
-  pulls: { reason: "ChildNotReady", message: "web-1: ImagePullBackOff" },
-  alsoPulls: { reason: "PodTrouble", child, message: "api-1: ImagePullBackOff: Back-off" },
+  pulls: { reason: "ChildNotReady", message: "web-1: ImagePullBackOff", podReason: "ImagePullBackOff" },
+  alsoPulls: { reason: "PodTrouble", child, message: "api-1: ErrImagePull: not found", podReason: "ErrImagePull" },
   unplaced: { reason: "PodTrouble", child, message: "db-0: Unschedulable" },
   unwatched: unwatchedFinding,
 };

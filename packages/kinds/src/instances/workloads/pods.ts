@@ -8,7 +8,7 @@ import {
   type RequestOptions,
   textAt,
 } from "@slipway/objects";
-import { groupBy, isActivePod, isPodOf } from "@slipway/objects/facts";
+import { groupBy, hasFailingContainer, isActivePod, isPodOf } from "@slipway/objects/facts";
 
 export interface PodReader extends RequestOptions {
   readonly reader: Reader;
@@ -32,11 +32,7 @@ export async function activePodsOf(
 
 /** Whether a pod cannot be scheduled, or has a container that cannot start or keeps ending. */
 export function isStuckPod(pod: KubernetesObject): boolean {
-  const containers = ["initContainerStatuses", "containerStatuses"].flatMap((list) => objectsAt(pod, "status", list));
-  return (
-    conditionOf(pod, "PodScheduled")?.reason === "Unschedulable" ||
-    containers.some((each) => /BackOff$|^Err|Error$|^Invalid/.test(textAt(each, "state", "waiting", "reason")))
-  );
+  return conditionOf(pod, "PodScheduled")?.reason === "Unschedulable" || hasFailingContainer(pod);
 }
 
 /** How long a pod that shows no error may make no progress before it counts as failed. */

@@ -108,8 +108,18 @@ export function gateOfStep(kind: Kind, scheduled: ScheduledRelease, isBusy: IsRe
     }
     case "release":
       return gateBehind(step.kind, "", isBusy);
-    default:
+    // These waits end by themselves, or the report names their cause.
+    case "gathering":
+    case "halt":
+    case "wave":
+    case "minReady":
+    case "verification":
+    case "outage":
+    case "firstLook":
+    case "return":
       return undefined;
+    default:
+      return step satisfies never;
   }
 }
 

@@ -1,6 +1,7 @@
 /** One row for each tree of a release. */
 
 import { byCodeUnit } from "@slipway/objects";
+import { podCausesNamedIn } from "@slipway/objects/facts";
 import type { TreeReturn } from "../../definition/release-record.ts";
 import type { Release } from "../decide/release.ts";
 import type { Standing } from "../decide/standing.ts";
@@ -10,7 +11,6 @@ import { isPassingResult, resultAfterMove, verificationsIn } from "../decide/ver
 import { verificationsThatAre } from "../decide/verification-rounds.ts";
 import { describeGates } from "./forecast.ts";
 import { describeVerificationObstacle } from "./gates.ts";
-import { podCauseIn } from "./pod-cause.ts";
 import type { TreeRow } from "./release-view.ts";
 import { describeTreeReturn } from "./returns.ts";
 import { wavesOfTrees } from "./tree-waves.ts";
@@ -54,7 +54,8 @@ export function treeRowsOf(trees: readonly JudgedTree[], release: Release, hasNa
 function describeTrouble({ cause, failedVerification: failed }: JudgedTree): string | undefined {
   if (cause === undefined) return failed && `${failed.name} fails: ${failed.after?.failure}`;
   const message = cause.instance.trouble?.message ?? "the controller has yet to report on it";
-  return podCauseIn(message)?.rest ?? message;
+  // The message leads from a child down to its pod, so a narrow column would cut the cause off.
+  return podCausesNamedIn(message)[0]?.rest ?? message;
 }
 
 function describeWait(standing: Standing, hasNamespaces: boolean): string {
