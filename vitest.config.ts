@@ -29,12 +29,21 @@ const isolated = [
 /** These limits only end what hangs: on a busy machine, a test may wait long for the CPU. */
 const limits = { testTimeout: 300_000, hookTimeout: 300_000 };
 
+/** A suite with a `tag` runs only the tests that have this mark. */
+const tags = [
+  { name: "ci", description: "CI runs this test, and a later tier the rest of its file." },
+  { name: "release", description: "A release runs this test, and the long tier the rest of its file." },
+  { name: "drawn", description: "A numbered history, of which later tiers play hundreds." },
+];
+
 export default defineConfig({
   ssr: { resolve: { conditions: ["slipway-source", "module", "node", "default"] } },
   test: {
     experimental: { fsModuleCache: true },
     ...limits,
     chaiConfig: { truncateThreshold: 200 }, // also limits a row's $title
+    tags,
+    passWithNoTests: process.env.SLIPWAY_CASES !== undefined, // a file or a group may have none of those cases
     setupFiles: ["tests/support/seed-properties.ts", "tests/support/plain-exports.ts"],
     expect: { poll: { timeout: 30_000 } },
     projects: [
@@ -58,7 +67,7 @@ export default defineConfig({
         },
       },
       // These tests import the build, as users do, and not the sources.
-      { test: { name: "e2e", include: ["tests/**/*.e2e.ts"], ...limits, expect: { poll: { timeout: 60_000 } } } },
+      { test: { name: "e2e", include: ["tests/**/*.e2e.ts"], ...limits, tags, expect: { poll: { timeout: 60_000 } } } },
     ],
   },
 });

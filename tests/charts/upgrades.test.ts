@@ -1,4 +1,4 @@
 import { embedded, usePlatform } from "../kinds/support/sites.ts";
 import { describeUpgrades } from "./upgrades.ts";
 
-describeUpgrades(usePlatform(embedded), { inFull: process.env.SLIPWAY_LONG === "1" });
+describeUpgrades(usePlatform(embedded));

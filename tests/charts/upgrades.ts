@@ -10,7 +10,7 @@ const accounts = { ...claims, kind: "ServiceAccount" };
 const marking = (kind: string) => `annotate("${kind}", { "slipway/replace-on-change": "true" });`;
 
 /** Each test does what the refusal says. */
-export function describeUpgrades(platform: () => Platform, { inFull }: { inFull: boolean }): void {
+export function describeUpgrades(platform: () => Platform): void {
   const folder = kindFolder();
   const start = (habit: Parameters<typeof upgradeScene>[2], names?: string[]) =>
     upgradeScene(platform(), folder, habit, names);
@@ -19,7 +19,7 @@ export function describeUpgrades(platform: () => Platform, { inFull }: { inFull:
   const why = helm === undefined ? "needs helm" : "needs the long tier to run in full";
 
   describe.skipIf(helm === undefined)(`the next version of a chart (${why})`, { timeout: 300_000 }, () => {
-    test.runIf(inFull).each([
+    test.each([
       ["renames its claim", "*-notes-disk1"],
       ["renames its StatefulSet and claim template", "disk1-*-notes-db1-0"],
       ["turns a Deployment into a StatefulSet", "*-notes-data"],
@@ -36,7 +36,7 @@ export function describeUpgrades(platform: () => Platform, { inFull }: { inFull:
       expect(await uids(claims)).toEqual(before);
     });
 
-    test.runIf(inFull)("a Deployment gets the claim of a StatefulSet, once that is adopted", async () => {
+    test("a Deployment gets the claim of a StatefulSet, once that is adopted", async () => {
       const { kind, refusal, upgrade, undo, runs } = await start("turns a StatefulSet into a Deployment");
       const [line = ""] = linesIn(await refusal());
       const [, key = "", value = ""] = /annotate it with (\S+)=(\S+)\. /.exec(await refusal(line)) ?? [];
@@ -55,27 +55,24 @@ export function describeUpgrades(platform: () => Platform, { inFull }: { inFull:
       ["renames its claim", "shop-notes-disk*"],
       ["renames its StatefulSet and claim template", "disk*-shop-notes-db*-0"],
     ] as const;
-    test.each(renames.slice(0, inFull ? 2 : 1))(
-      "%s: consent deletes nothing, and an undo leaves the instance",
-      async (habit, claim) => {
-        const { kind, refusal, upgrade, undo, runs } = await start(habit);
-        const [first, second] = [claim.replaceAll("*", "1"), claim.replaceAll("*", "2")];
-        await upgrade(...linesIn(await refusal()).filter((line) => line.includes("slipway/unmount")));
-        await runs(`notes:2 ${second}`);
-        expect(await undo()).toContain(`kubectl annotate pvc ${second} -n ${kind.namespace} slipway/unmount=true`);
-        const message = messageOf(await kind.ready({ replicas: 2 }));
-        for (const text of ["stays on the withdrawn revision", first]) expect(message).toContain(text);
-        await runs(`notes:2 ${second}`);
-        const metadata = { name: second, namespace: kind.namespace, annotations: { "slipway/unmount": "true" } };
-        await platform().admin.apply(
-          { apiVersion: "v1", kind: claims.kind, metadata },
-          { fieldManager: "kubectl-annotate" },
-        );
-        platform().clock.advance(60_000);
-        await runs(`notes:1 ${first}`);
-        expect(await kind.names(claims)).toEqual([first, second]);
-      },
-    );
+    test.each(renames)("%s: consent deletes nothing, and an undo leaves the instance", async (habit, claim) => {
+      const { kind, refusal, upgrade, undo, runs } = await start(habit);
+      const [first, second] = [claim.replaceAll("*", "1"), claim.replaceAll("*", "2")];
+      await upgrade(...linesIn(await refusal()).filter((line) => line.includes("slipway/unmount")));
+      await runs(`notes:2 ${second}`);
+      expect(await undo()).toContain(`kubectl annotate pvc ${second} -n ${kind.namespace} slipway/unmount=true`);
+      const message = messageOf(await kind.ready({ replicas: 2 }));
+      for (const text of ["stays on the withdrawn revision", first]) expect(message).toContain(text);
+      await runs(`notes:2 ${second}`);
+      const metadata = { name: second, namespace: kind.namespace, annotations: { "slipway/unmount": "true" } };
+      await platform().admin.apply(
+        { apiVersion: "v1", kind: claims.kind, metadata },
+        { fieldManager: "kubectl-annotate" },
+      );
+      platform().clock.advance(60_000);
+      await runs(`notes:1 ${first}`);
+      expect(await kind.names(claims)).toEqual([first, second]);
+    });
 
     test("all immutable fields are named at once, and their lines lead there and back", async () => {
       const { refusal, upgrade, undo, runs, uids, kind } = await start("changes many immutable fields");
@@ -95,7 +92,7 @@ export function describeUpgrades(platform: () => Platform, { inFull }: { inFull:
       expect(await uids(claims)).toEqual(before);
     });
 
-    test.runIf(inFull).each([[[]], [[marking("StatefulSet")]]])(
+    test.each([[[]], [[marking("StatefulSet")]]])(
       "live values stay with %j, and a new instance can be undone",
       async (lines) => {
         const { kind, upgrade, undo, runs, uids } = await start("changes fields that can be kept");
@@ -110,7 +107,7 @@ export function describeUpgrades(platform: () => Platform, { inFull }: { inFull:
       },
     );
 
-    test.runIf(inFull)("the mark risks neither data nor an address, and is not advised then", async () => {
+    test("the mark risks neither data nor an address, and is not advised then", async () => {
       const { refusal } = await start("changes what no mark can replace");
       for (const lines of [[], ["Service", "StatefulSet"].map(marking)]) {
         const message = await refusal(...lines);
@@ -119,7 +116,7 @@ export function describeUpgrades(platform: () => Platform, { inFull }: { inFull:
       }
     });
 
-    test.runIf(inFull)("two instances cannot have one hook", async () => {
+    test("two instances cannot have one hook", async () => {
       const { refusal } = await start("adds a hook with a fixed name", ["blog", "shop"]);
       expect(await refusal()).toContain("migrate is wanted by");
     });

@@ -54,7 +54,7 @@ afterAll(async () => {
 describe("kinds", () => {
   describeReleases(() => fleet);
 
-  test("a dead server stops a release before it begins, but not an undo", async () => {
+  test("a dead server stops a release before it begins, but not an undo", { tags: "release" }, async () => {
     const { release, ok, fails, images } = await fleet.platform("Wiki");
     release({ image: "web:2" });
     {

@@ -144,7 +144,9 @@ export const vip = { apiVersion: "v1", kind: "Namespace", metadata: { name: "ban
 export function describeReleases(fleetOf: () => Fleet): void {
   const states = (stdout: string) => JSON.parse(stdout).environments.map(({ state }: JsonObject) => state);
 
-  test("a good release waits at an approval, goes on after Ctrl-C, and gives each cluster its own config", async () => {
+  test("a good release waits at an approval, goes on after Ctrl-C, and gives each cluster its own config", {
+    tags: "release",
+  }, async () => {
     const fleet = fleetOf();
     const { names } = fleet;
     const [first = "", second = "", ...rest] = names;
@@ -177,7 +179,9 @@ export function describeReleases(fleetOf: () => Fleet): void {
     await ok("apply --plan plan.json --yes");
   });
 
-  test("a bad release stops in the cluster that feels it, and goes no further once it is undone", async () => {
+  test("a bad release stops in the cluster that feels it, and goes no further once it is undone", {
+    tags: "ci",
+  }, async () => {
     const fleet = fleetOf();
     const { names } = fleet;
     const [first = "", second = "", ...rest] = names;

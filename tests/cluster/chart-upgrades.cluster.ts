@@ -1,4 +1,4 @@
 import { describeUpgrades } from "../charts/upgrades.ts";
 import { real, usePlatform } from "../kinds/support/sites.ts";
 
-describeUpgrades(usePlatform(real), { inFull: true });
+describeUpgrades(usePlatform(real));

@@ -10,7 +10,7 @@ interface Surroundings {
 
 /** What must work on every cluster that offers Websites. */
 export function mainPathCases({ site, adminLink, open }: Surroundings): void {
-  test("an administrator orders, breaks, repairs and deletes an instance", async () => {
+  test("an administrator orders, breaks, repairs and deletes an instance", { tags: "ci" }, async () => {
     await site().addNamespace("office");
     const admin = await open(await adminLink());
     await admin.page.getByLabel("Namespace", { exact: true }).selectOption("office");

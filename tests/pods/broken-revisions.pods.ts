@@ -1,5 +1,6 @@
 import { describe, test } from "vitest";
 import { images } from "../../testbed/src/index.ts";
+import { isChosen } from "../support/cases.ts";
 import { openCluster, openDev } from "./cluster.ts";
 import { expectSuccess, usePods } from "./harness.ts";
 
@@ -32,10 +33,12 @@ const faults: { name: string; config: object; says: string; base?: object; isRej
   },
 ];
 
-describe.for([
-  { place: "real pods", open: openCluster, hasPods: true },
-  { place: "slipway dev", open: openDev, hasPods: false },
-])("on $place", ({ open, hasPods }) => {
+const places = [
+  { place: "pods", open: openCluster, hasPods: true },
+  { place: "dev", open: openDev, hasPods: false },
+];
+
+describe.for(places.filter(({ place }) => isChosen(place)))("on $place", ({ open, hasPods }) => {
   const openScene = usePods(open);
 
   test.concurrent.for(faults.filter(({ needsPods }) => hasPods || !needsPods))(

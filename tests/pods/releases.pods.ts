@@ -1,9 +1,10 @@
 /** Releases bad and harmless changes of the starter platform while tenants write through Traefik. tests/README.md has the switches. */
 import { afterAll, beforeAll, describe, test, vi } from "vitest";
 import { runProgram, startRealCluster } from "../../testbed/src/index.ts";
+import { isChosen } from "../support/cases.ts";
 import { kindFolder } from "../support/kind-folder.ts";
-import { namedContext } from "./cluster.ts";
-import { badChanges, blindChanges, type Change, harmlessChanges } from "./releases/changes.ts";
+import type { Change } from "./releases/changes.ts";
+import { badRows, blindRows, harmlessSeries, timedRows } from "./releases/rows.ts";
 import {
   differentTenants,
   ensureApplicationImages,
@@ -11,7 +12,7 @@ import {
   similarTenants,
   type Tenant,
 } from "./releases/tenants.ts";
-import { goodChanges, harmfulChanges } from "./releases/timed-changes.ts";
+import { goodChanges } from "./releases/timed-changes.ts";
 import { bin, type Outcome, type TenantOutcome, Trial, type TrialOptions } from "./releases/trial.ts";
 
 // With shortened waits, more than three trials at once leave two cores no time for the releases.
@@ -37,8 +38,7 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-const numbered = <Row>(sort: string, changes: readonly Row[]) =>
-  changes.map((change, index) => [`${sort}-${index + 1}`, change] as const);
+const chosen = <Row extends readonly [string, unknown]>(rows: readonly Row[]) => rows.filter(([id]) => isChosen(id));
 const harmedIn = ({ tenants }: Outcome): number => tenants.filter(({ isHarmed }) => isHarmed).length;
 const lostIn = ({ tenants }: Outcome): number => tenants.reduce((sum, { lost }) => sum + lost, 0);
 
@@ -89,12 +89,7 @@ async function reuseOrSetUp(used: Trial | undefined, fresh: Trial): Promise<Tria
 /** A release that is still under way, or a change that does not compile, would flatter the score. */
 const noResult = /timed out: |SyntaxError|is not defined|has passed in no instance/;
 
-// These need the testbed's own Traefik and controller, so they do not run in a cluster that a context names.
-describe.skipIf(namedContext).for([
-  ["bad", badChanges],
-  ["blind", blindChanges],
-] as const)("%s releases", ([sort, changes]) => {
-  const rows = numbered(sort, changes);
+describe.for(Object.entries({ bad: chosen(badRows), blind: chosen(blindRows) }))("%s releases", ([sort, rows]) => {
   const harmed: number[] = [];
   const used: Trial[] = [];
 
@@ -117,16 +112,9 @@ describe.skipIf(namedContext).for([
   });
 });
 
-// These need the testbed too.
-describe.skipIf(namedContext)("harmless releases", () => {
-  // Setting up the tenants costs more than a release, so several releases follow each other. Only the first may have a `spec`.
-  const rows = numbered("harmless", harmlessChanges);
-  const series = [rows.slice(0, 3), rows.slice(3, 6), rows.slice(6)].map(
-    (some) => [some.map(([id]) => id).join(" "), some] as const,
-  );
-
-  test.concurrent.for(series)("%s pass", { timeout }, async ([, some], { expect }) => {
-    await using trial = shortTrialOf(...(some[0] as (typeof rows)[number]), 600);
+describe("harmless releases", () => {
+  test.concurrent.for(chosen(harmlessSeries))("%s passes", { timeout }, async ([, some], { expect }) => {
+    await using trial = shortTrialOf(...(some[0] as (typeof some)[number]), 600);
     await trial.setUp();
     for (const [id, change] of some) {
       const outcome = await release(id, change, trial);
@@ -136,14 +124,8 @@ describe.skipIf(namedContext)("harmless releases", () => {
   });
 });
 
-// These need the testbed too.
-describe.skipIf(namedContext)("timed releases", () => {
-  const rows = [
-    ...numbered("lossy", goodChanges),
-    ...numbered("good", goodChanges),
-    ...numbered("harmful", harmfulChanges),
-  ];
-  const longestFirst = rows.toSorted(([, a], [, b]) => b.waves - a.waves);
+describe("timed releases", () => {
+  const longestFirst = chosen(timedRows).toSorted(([, a], [, b]) => b.waves - a.waves);
   const used: Trial[] = [];
 
   test.concurrent.for(longestFirst)("%s is timed", { timeout }, async ([id, change], { expect }) => {

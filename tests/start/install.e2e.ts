@@ -41,7 +41,9 @@ async function useProject(project: string, manager: string, slipway: string): Pr
   client.close();
 }
 
-test("the commands of Start a project lead from an empty folder to a program that runs", async () => {
+test("the commands of Start a project lead from an empty folder to a program that runs", {
+  tags: "release",
+}, async () => {
   const guide = read(repository, "docs/guide/set-up.md") + read(repository, "docs/guide/start-a-project.md");
   const blocks = blocksOf(guide, "bash");
   const stays = "slipway dev\n";
@@ -64,11 +66,15 @@ test("the commands of Start a project lead from an empty folder to a program tha
   expect(await user.run("KUBECONFIG=.slipway/kubeconfig npx slipway delete main.ts --yes", cwd)).toContain("3 deleted");
 });
 
-test.runIf(findProgram("kubectl"))("the tutorial leads from the tarball to a tested kind", async () => {
-  const reader = await Reader.create(user);
-  await reader.follow(0, "npm install");
-  for (const chapter of [1, 2]) await reader.follow(chapter);
-});
+test.runIf(findProgram("kubectl"))(
+  "the tutorial leads from the tarball to a tested kind",
+  { tags: "release" },
+  async () => {
+    const reader = await Reader.create(user);
+    await reader.follow(0, "npm install");
+    for (const chapter of [1, 2]) await reader.follow(chapter);
+  },
+);
 
 test("the project of init --platform passes its checks, has current imports, and serves its own kinds", async () => {
   const project = await user.folder("platform");
@@ -186,6 +192,7 @@ async function buildImage(name: string, copy: string, dockerfile: string) {
 
 test.runIf(isLong)(
   "the Dockerfile builds an image whose server and controller start, from a clone and from the package",
+  { tags: "release" },
   async () => {
     const fromClone = await buildImage(
       "first",

@@ -1,7 +1,9 @@
 /** The first promise: a program that was written against a release keeps working, and compiling. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { isChosen } from "../../support/cases.ts";
 import { ensureCheckout, releases, releasesWithKinds, thisCheckout } from "../releases.ts";
 import { expectCommandsKept } from "./commands.ts";
 import { subpathsOf } from "./entries.ts";
@@ -13,7 +15,7 @@ const accepted = readFileSync(join(import.meta.dirname, "accepted.txt"), "utf8")
 /** Only programs can tell whether these generic types are kept. The starter and the snippets use them. */
 const judgedByPrograms = ["@slipway/kinds defineKind"];
 
-describe.for(releases)("%s", (commit) => {
+describe.for(releases.filter(isChosen))("%s", (commit) => {
   test("its exports keep their types", async () => {
     const release = await ensureCheckout(commit);
     const { compared, incomparable, breaks } = compareExports(release, thisCheckout);

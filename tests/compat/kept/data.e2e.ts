@@ -1,9 +1,11 @@
 /** The second promise: what a release has stored opens whole in this checkout. */
+
 import { randomUUID } from "node:crypto";
 import { cpSync, existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { runProgram } from "../../../testbed/src/index.ts";
+import { isChosen } from "../../support/cases.ts";
 import { HttpsClient } from "../../support/control-plane-process.ts";
 import { linkPackages, makeFolder, writeFiles } from "../project.ts";
 import { commandOf, ensureCheckout, releases, thisCheckout } from "../releases.ts";
@@ -85,7 +87,7 @@ async function expectSetOwned(client: HttpsClient, cwd: string): Promise<void> {
   await expectGone(client, "/api/v1/namespaces/shop/services/web");
 }
 
-describe.for(releases)("%s", (commit) => {
+describe.for(releases.filter(isChosen))("%s", (commit) => {
   /** The first release had neither sets nor encryption. */
   const isFirst = commit === releases[0];
 

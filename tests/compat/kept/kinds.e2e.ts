@@ -1,8 +1,10 @@
 /** Both promises for kinds: what a release has published, begun and saved goes on under this checkout. */
+
 import { cpSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { globSync } from "tinyglobby";
 import { describe, expect, test } from "vitest";
+import { isChosen } from "../../support/cases.ts";
 import { linkPackages, writeFiles } from "../project.ts";
 import { ensureCheckout, releasesWithKinds, thisCheckout } from "../releases.ts";
 import { startRelease } from "../upgrade.ts";
@@ -23,7 +25,7 @@ function copyStarter(starter: string, cwd: string): void {
   writeFiles(cwd, { "kinds/next.ts": `import { ApiObject as Probe } from "slipway/core";\n${allowed}` });
 }
 
-describe.for(releasesWithKinds)("%s", { timeout: 900_000 }, (commit) => {
+describe.for(releasesWithKinds.filter(isChosen))("%s", { timeout: 900_000 }, (commit) => {
   test("its starter keeps its children and its stop, and is undone, repaired, edited, released and deleted", async () => {
     const starter = join(await ensureCheckout(commit), "examples/platform");
     const { cwd, kubectl, each, slipway, upgrade } = await startRelease(commit);

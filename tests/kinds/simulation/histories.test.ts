@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { namedCases } from "../../support/cases.ts";
 import { diskExamples } from "./disk-examples.ts";
 import { examples } from "./examples.ts";
 import type { History } from "./history.ts";
@@ -8,13 +9,13 @@ import { pastBugs } from "./past-bugs.ts";
 import { findMissing } from "./written-history.ts";
 
 const { drawHistory, findFailure, play, replay } = await loadSimulation();
-const { SLIPWAY_HISTORY, SLIPWAY_LONG, SLIPWAY_RUNS, SLIPWAY_SEED } = process.env;
-const count = Number(SLIPWAY_RUNS ?? (SLIPWAY_LONG === undefined ? 3 : 2_000));
+const { SLIPWAY_HISTORY, SLIPWAY_RUNS = 3, SLIPWAY_SEED } = process.env;
 const seedsFrom = (first: number, length: number) => Array.from({ length }, (_, index) => first + index);
+const seeds = namedCases?.map(Number) ?? seedsFrom(Number(SLIPWAY_SEED || 1), Number(SLIPWAY_RUNS));
 
 // With SLIPWAY_HISTORY, only that history is replayed, by the test below.
 describe.skipIf(SLIPWAY_HISTORY)("the simulation", () => {
-  test.for(seedsFrom(Number(SLIPWAY_SEED || 1), count))("history %i keeps the invariants", async (seed) => {
+  test.for(seeds)("history %i keeps the invariants", { tags: "drawn" }, async (seed) => {
     const failure = await findFailure(seed);
     if (failure !== undefined) expect.fail(failure.report);
   });

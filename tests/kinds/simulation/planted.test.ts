@@ -450,7 +450,7 @@ const faults: readonly Fault[] = [
   },
 ];
 
-describe.runIf(process.env.SLIPWAY_LONG)("the simulation finds a planted fault:", () => {
+describe("the simulation finds a planted fault:", () => {
   let sound: Awaited<ReturnType<typeof loadSimulation>>;
   beforeAll(async () => {
     sound = await loadSimulation();

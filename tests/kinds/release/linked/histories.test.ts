@@ -2,15 +2,17 @@
 
 import { conditionOf } from "@slipway/objects";
 import { expect, test } from "vitest";
+import { namedCases } from "../../../support/cases.ts";
 import { keyOf } from "../../simulation/objects.ts";
 import { Random } from "../../simulation/random.ts";
 import { type Live, messageOf } from "../../support/live.ts";
 import type { Code, KindName } from "./kinds.ts";
 import { type Move, namespaces, Platform, treeOf } from "./platform.ts";
 
-const { SLIPWAY_LONG, SLIPWAY_RUNS, SLIPWAY_SEED } = process.env;
-const count = Number(SLIPWAY_RUNS ?? (SLIPWAY_LONG === undefined ? 2 : 200));
-const seeds = Array.from({ length: count }, (_, index) => Number(SLIPWAY_SEED || 1) + index);
+const { SLIPWAY_RUNS = 2, SLIPWAY_SEED } = process.env;
+const seeds =
+  namedCases?.map(Number) ??
+  Array.from({ length: Number(SLIPWAY_RUNS) }, (_, index) => Number(SLIPWAY_SEED || 1) + index);
 const linked = ["Store", "Front", "Shop"] as const;
 const stages = [
   { namespaceSelector: "tier=lab", waitSeconds: 20 },
