@@ -451,3 +451,40 @@ test.for([
   expect(await main(["check", ...modules], host)).toBe(0);
   expect(/warning: Store may not delete pods/.test(stdout() + stderr())).toBe(warns);
 });
+
+test("a set is warned of a lost probe and of lost replicas, unless an autoscaler takes over, and still rolls back", async () => {
+  await using scene = await open("Store");
+  const [metadata, labels] = [{ name: "web" }, { app: "web" }];
+  const run = (verb: string[], spec: object, container: object, ...more: object[]) => {
+    const template = { metadata: { labels }, spec: { containers: [{ name: "web", image: "web:1", ...container }] } };
+    const items = [
+      {
+        apiVersion: "apps/v1",
+        kind: "Deployment",
+        metadata,
+        spec: { ...spec, selector: { matchLabels: labels }, template },
+      },
+      { apiVersion: "v1", kind: "Service", metadata, spec: { selector: labels, ports: [{ port: 80 }] } },
+      ...more,
+    ];
+    const file = folder.write("web.json", JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+    return scene.run(...verb, file, "--set", "web");
+  };
+  const probed = { readinessProbe: { tcpSocket: { port: 80 } } };
+  expect((await run(["apply", "--yes"], {}, {})).code).toBe(0);
+  expect((await run(["apply", "--yes", "--strict"], { replicas: 3 }, probed)).code).toBe(0);
+
+  const { code, output } = await run(["plan", "--strict"], {}, {});
+  expect(code).toBe(1);
+  expect(output).toContain("Deployment/default/web: it loses the readiness probe of its container web");
+  expect(output).toContain("Deployment/default/web: it no longer sets replicas, and has no autoscaler");
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+  const autoscaler = {
+    apiVersion: "autoscaling/v2",
+    kind: "HorizontalPodAutoscaler",
+    metadata,
+    spec: { scaleTargetRef, maxReplicas: 5 },
+  };
+  expect(await run(["plan", "--strict"], {}, probed, autoscaler)).toMatchObject({ code: 0 });
+  expect(await scene.run("rollback", "--set", "web", "--yes")).toMatchObject({ code: 0 });
+});

@@ -12,6 +12,7 @@ import { findUnmounted } from "./mounts.ts";
 import { findMovedData } from "./moved-data.ts";
 import { changesPods, differencesOf } from "./outcome.ts";
 import { findRetention } from "./retention.ts";
+import { findWeakenedWorkloads } from "./weakened-workloads.ts";
 
 export function compareChildren(comparison: Comparison): readonly Consequence[] {
   const { before, after, manager, changes = [], deletions = [], claims } = comparison;
@@ -32,6 +33,7 @@ export function compareChildren(comparison: Comparison): readonly Consequence[] 
     ...findContestedClaims(comparison),
     ...findCutOffServices(comparison),
     ...findInterruptedServices(comparison),
+    ...findWeakenedWorkloads(comparison),
     ...deletions.map(({ ref }): Consequence => ({ reason: "Deleted", ref })),
     ...changes.flatMap(findInterruption),
     ...changes.flatMap((change) => findRights(change, live.get(change.target.key))),

@@ -90,6 +90,10 @@ export type Consequence = { readonly ref: ObjectRef } & (
   | { readonly reason: "ServiceCutOff" | "ServiceInDoubt"; readonly fact: string }
   /** The Service has no ready endpoint until the change is complete. */
   | { readonly reason: "ServiceInterrupted"; readonly fact: string }
+  /** The workload is behind a Service. `container` has the name that it had before. */
+  | { readonly reason: "ReadinessProbeLost"; readonly container: string }
+  /** The workload is behind a Service, and falls to the default of one pod. */
+  | { readonly reason: "ReplicasLost"; readonly from: number }
   /** The Namespace is no longer wanted. `claims` is empty if they may not be listed. */
   | { readonly reason: "NamespaceAbandoned"; readonly claims: readonly ObjectRef[] }
   | { readonly reason: "Deleted" | "Replaced" | "Restarted" }

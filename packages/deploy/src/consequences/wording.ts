@@ -107,6 +107,15 @@ const rows: { readonly [Reason in Consequence["reason"]]: Row<Consequence & { re
     topic: "Interruptions",
     says: ({ fact }) => `it has no ready endpoint for a while, because ${fact}`,
   },
+  ReadinessProbeLost: {
+    topic: "Interruptions",
+    says: ({ container }) =>
+      `it loses the readiness probe of its container ${container}, so new pods get requests before they can answer`,
+  },
+  ReplicasLost: {
+    topic: "Interruptions",
+    says: ({ from }) => `it no longer sets replicas, and has no autoscaler, so it goes from ${from} pods to 1`,
+  },
   Deleted: { topic: "Deletions" },
   Replaced: { topic: "Replacements", says: ({ ref }) => `it ${describeReplacement(ref)}` },
   Restarted: { topic: "Restarts" },
