@@ -113,8 +113,7 @@ class Year {
     await this.slipway("init", "--platform");
     const context = (await this.cluster.run(["config", "current-context"])).trim();
     this.revise("package.json", '"context": "staging"', `"context": "${context}"`);
-    for (const kind of ["cache", "database", "database-cluster", "site", "web-app"])
-      this.revise(`kinds/${kind}.ts`, "rollout: {", 'rollout: { stages: [{ namespaceSelector: "tier=internal" }, {}],');
+    this.revise("kinds/lib/stages.ts", '"canary=true", waitSeconds: 180', '"tier=internal"');
     const store = `{ path: "s3://backups/{namespace}", endpoint: "${objectStoreEndpoint}", keySecret: backup-key }`;
     this.revise("environments/staging.yaml", "# backupStore:", `backupStore: ${store}`);
   }

@@ -16,6 +16,7 @@ export function platformFiles(core: string, command: string): [string, string][]
       "database-cluster.md",
       "shop.yaml",
       "orders.yaml",
+      "canary.yaml",
       "kinds",
       "operators",
       "tests",

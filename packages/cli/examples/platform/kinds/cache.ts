@@ -12,6 +12,7 @@ import { mirrors } from "./lib/mirrors.ts";
 import { nameOfAtMost } from "./lib/name.ts";
 import { allowTraffic, networkPolicies, openPort } from "./lib/network.ts";
 import { fixedUserIds, restricted } from "./lib/restricted.ts";
+import { stages } from "./lib/stages.ts";
 import { cachePort, cacheSpec } from "./specs/cache.ts";
 import { curlOf, storeJob } from "./verify/jobs.ts";
 
@@ -30,7 +31,7 @@ export default defineKind({
   status: z.object({ address: z.string().optional() }),
   columns: { Megabytes: ".spec.megabytes", Address: ".status.address" },
   creates: [Job, NetworkPolicy, Service, StatefulSet],
-  rollout: { minReadySeconds: 30, returnOnFailure: true },
+  rollout: { stages, minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, spec: { megabytes }, config }) {
     const values = { replicas: 1, memory: megabytes, registry: config.mirrors["docker.io"] };
     const memcached = new Memcached(chart, "memcached", { values });

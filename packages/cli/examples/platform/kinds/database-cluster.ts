@@ -19,6 +19,7 @@ import { nameOfAtMost } from "./lib/name.ts";
 import { allowTraffic, networkPolicies } from "./lib/network.ts";
 import { refuseOldClaims } from "./lib/same-data.ts";
 import { spreadConstraints } from "./lib/spread.ts";
+import { stages } from "./lib/stages.ts";
 import { databaseClusterSpec } from "./specs/database-cluster.ts";
 import { loginJob } from "./verify/jobs.ts";
 
@@ -48,7 +49,7 @@ export default defineKind({
   protectedBy: "spec.deletionProtection",
   credentials: ["credentials"],
   // A return cannot see what a server has changed in its data, such as their format or a stored setting.
-  rollout: { minReadySeconds: 30, returnOnFailure: true, progressDeadlineSeconds: 3600 }, // a first backup or a restore takes its time
+  rollout: { stages, minReadySeconds: 30, returnOnFailure: true, progressDeadlineSeconds: 3600 }, // a first backup or a restore takes its time
   render(chart, { name, namespace, uid, spec, config, secret, observed, lookup, list }) {
     const where = need(config.backupStore, setUp);
     const archive = archiveName({ name, uid, version: spec.version }, where);

@@ -11,6 +11,7 @@ import { mirrors } from "./lib/mirrors.ts";
 import { nameOfAtMost } from "./lib/name.ts";
 import { allowTraffic, networkPolicies, openPort } from "./lib/network.ts";
 import { fixedUserIds } from "./lib/restricted.ts";
+import { stages } from "./lib/stages.ts";
 import { dumpJob, lastDumpJob, restoreJob, serverLabels, serverPod } from "./postgres/pods.ts";
 import { databaseSpec } from "./specs/database.ts";
 import { loginJob } from "./verify/jobs.ts";
@@ -37,7 +38,7 @@ export default defineKind({
   reads: [StatefulSet], // a restore runs beside the server whose dumps it reads
   credentials: ["credentials"],
   // A return cannot see what a server has changed in its data, such as their format.
-  rollout: { minReadySeconds: 30, returnOnFailure: true },
+  rollout: { stages, minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, namespace, spec, config, secret, observed, lookup }) {
     const labels = serverLabels(name);
     const jobLabels = labelsOf("database-client", name);

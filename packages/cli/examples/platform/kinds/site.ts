@@ -11,6 +11,7 @@ import { nameOfAtMost } from "./lib/name.ts";
 import { allowTraffic, networkPolicies } from "./lib/network.ts";
 import { noteRelease } from "./lib/releases.ts";
 import { checkCluster, checkDatabase, keepsData } from "./lib/same-data.ts";
+import { stages } from "./lib/stages.ts";
 import { cachePort, cacheSpec } from "./specs/cache.ts";
 import { databaseSpec } from "./specs/database.ts";
 import { databaseClusterSpec } from "./specs/database-cluster.ts";
@@ -52,7 +53,7 @@ export default defineKind({
   creates: [Cache, DatabaseCluster, Database, Job, NetworkPolicy, WebApp],
   reads: [Job],
   // A Site that a release breaks returns to the earlier code, unless a changed migration has run. Slipway cannot see pods that migrate as they start.
-  rollout: { minReadySeconds: 30, returnOnFailure: true },
+  rollout: { stages, minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, namespace, spec, config, observed, lookup }) {
     const { migrate, database: databaseSettings, databaseCluster, cache: cacheSettings, ...webSettings } = spec;
     // The Site carries the protection, because a protected child would make its deletion hang.

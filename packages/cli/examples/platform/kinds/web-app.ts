@@ -14,9 +14,10 @@ import { jobSpecOf } from "./lib/job-spec.ts";
 import { labelsOf } from "./lib/labels.ts";
 import { mirrors } from "./lib/mirrors.ts";
 import { nameOfAtMost } from "./lib/name.ts";
-import { allowTraffic, networkPolicies, openPort, toPortOf } from "./lib/network.ts";
+import { allowChallenges, allowTraffic, networkPolicies, openPort, toPortOf } from "./lib/network.ts";
 import { fixedUserIds } from "./lib/restricted.ts";
 import { spreadOut } from "./lib/spread.ts";
+import { stages } from "./lib/stages.ts";
 import { webAppSpec } from "./specs/web-app.ts";
 import { curlOf, requestJob, trafficJob } from "./verify/jobs.ts";
 import { prometheusConfig } from "./verify/prometheus.ts";
@@ -45,7 +46,7 @@ export default defineKind({
   creates: [Deployment, HorizontalPodAutoscaler, HTTPRoute, Ingress, Job, NetworkPolicy, PodDisruptionBudget, Service],
   reads: [ConfigMap, Secret], // so that a change of the tenant's own settings restarts the pods
   // An instance that a release breaks returns to the earlier code. Turn that off if pods migrate data as they start, which Slipway cannot see.
-  rollout: { minReadySeconds: 30, returnOnFailure: true },
+  rollout: { stages, minReadySeconds: 30, returnOnFailure: true },
   render(chart, { name, namespace, spec, config }) {
     const { ingressClassName, clusterIssuer, gateway, reservedHosts } = config;
     const { replicas, maxReplicas, readinessPath: path, host } = spec;
@@ -124,6 +125,7 @@ export default defineKind({
     unique(ingress, "host", host);
     for (const [key, value] of Object.entries(config.ingressAnnotations)) ingress.metadata.addAnnotation(key, value);
     if (clusterIssuer) ingress.metadata.addAnnotation("cert-manager.io/cluster-issuer", clusterIssuer);
+    if (clusterIssuer && config.networkPolicies) allowChallenges(chart, name, config.networkPolicies.proxies);
     return { url };
   },
 });

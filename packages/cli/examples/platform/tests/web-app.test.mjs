@@ -44,6 +44,38 @@ test("with a Prometheus, a release also judges the real requests of a host", asy
   await assert.rejects(renderWith("http://user:secret@prometheus:9090"), /prometheus\.url/);
 });
 
+test("the counters of a name with two hyphens in a row are found under the name that the proxy gives them", async () => {
+  const selectorOf = async (prometheus) => {
+    const options = { name: "my--shop", config: { prometheus: { url: "http://prometheus:9090", ...prometheus } } };
+    const { children } = await render("web-app.ts", { image, host: "shop.example.com" }, options);
+    const { env } = children.find(({ metadata }) => metadata.name === "my--shop-5xx").spec.template.spec.containers[0];
+    return env.find(({ name }) => name === "REQUESTS").value;
+  };
+  assert.match(await selectorOf({}), /"team-a-my-shop-http@kubernetes"/);
+  assert.match(await selectorOf({ requests: 'requests{namespace="{namespace}",service="{service}"}' }), /"my--shop"/);
+});
+
+test("a Job that gets no answer from Prometheus ends with that pod's exit code", async () => {
+  const config = { prometheus: { url: "http://prometheus:9090" } };
+  const { children } = await render("web-app.ts", { image, host: "shop.example.com" }, { config });
+  const [rule] = children.find(({ metadata }) => metadata.name === "shop-5xx").spec.podFailurePolicy.rules;
+  assert.deepEqual([rule.action, rule.onExitCodes.values], ["FailJob", [1, 75]]);
+});
+
+test("the proxies may reach the pod that answers a challenge for the certificate", async () => {
+  const proxies = [{ ipBlock: { cidr: "192.0.2.0/24" } }];
+  const rulesOf = async (spec, settings) => {
+    const config = { networkPolicies: { proxies }, ...settings };
+    const { children } = await render("web-app.ts", { image, ...spec }, { config });
+    return children.find(({ spec }) => spec.podSelector?.matchLabels["acme.cert-manager.io/http01-solver"])?.spec
+      .ingress;
+  };
+  const [spec, issuer] = [{ host: "shop.example.com" }, { clusterIssuer: "letsencrypt" }];
+  assert.deepEqual(await rulesOf(spec, issuer), [{ ports: [{ port: 8089 }], from: proxies }]);
+  assert.equal(await rulesOf(spec, {}), undefined);
+  assert.equal(await rulesOf({}, issuer), undefined);
+});
+
 test("a host name gets a certificate where the environment names an issuer", async () => {
   const config = { clusterIssuer: "letsencrypt" };
   const { child, status } = await render("web-app.ts", { image, host: "shop.example.com" }, { config });

@@ -33,6 +33,18 @@ export function allowTraffic(
   });
 }
 
+/** For an HTTP-01 challenge, cert-manager starts a pod in the tenant's namespace, which has to answer through the proxies. */
+export function allowChallenges(chart: Chart, instance: string, proxies: NetworkPolicyPeer[]): NetworkPolicy {
+  return new NetworkPolicy(chart, "solver-traffic", {
+    metadata: { name: `${instance}-solver` },
+    spec: {
+      podSelector: { matchLabels: { "acme.cert-manager.io/http01-solver": "true" } },
+      policyTypes: ["Ingress"],
+      ingress: [{ ports: [{ port: 8089 }], from: proxies }],
+    },
+  });
+}
+
 /** A rule that opens a port to the pods' own namespace, and to `others`. */
 export function openPort(port: number | string, others: readonly NetworkPolicyPeer[] = []) {
   return { ports: [{ port }], from: [ownNamespace, ...others] };

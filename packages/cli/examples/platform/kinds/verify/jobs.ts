@@ -37,16 +37,20 @@ function podOf(
 }
 
 /** A script that weighs many requests exits with 1 once it is sure. Another attempt would only keep a harmed tenant waiting. */
-const verdict: PodFailurePolicyRule = {
+const verdict = 1;
+/** After this exit code, Slipway repeats the run. Attempts of the Job itself could outlast the deadline, which counts as a failure. */
+const noResult = 75;
+
+const endOn = (...values: number[]): PodFailurePolicyRule => ({
   action: "FailJob",
-  onExitCodes: { containerName: "client", operator: "In", values: [1] },
-};
+  onExitCodes: { containerName: "client", operator: "In", values },
+});
 
 type Page = { readonly service: string; readonly path: string; readonly host?: string; readonly publicUrl?: string };
 
 export function requestJob({ service, path, host = service, publicUrl = "" }: Page, curl: Client): JobSpec {
   const variables = { SERVICE_URL: `http://${service}`, PUBLIC_URL: publicUrl, HOST: host, VERIFY_PATH: path };
-  return jobSpecOf(curl.jobLabels, 3, podOf(curl, request, variables), verdict);
+  return jobSpecOf(curl.jobLabels, 3, podOf(curl, request, variables), endOn(verdict));
 }
 
 export function trafficJob(prometheus: Prometheus, backend: Backend, curl: Client): JobSpec {
@@ -56,7 +60,7 @@ export function trafficJob(prometheus: Prometheus, backend: Backend, curl: Clien
     STATUS_LABEL: prometheus.statusLabel,
     TOLERATED_SHARE: `${prometheus.toleratedShare}`,
   };
-  return jobSpecOf(curl.jobLabels, 2, podOf(curl, traffic, variables), verdict);
+  return jobSpecOf(curl.jobLabels, 2, podOf(curl, traffic, variables), endOn(verdict, noResult));
 }
 
 /** The credentials are in the Secret of the server's name. */
