@@ -3,9 +3,12 @@ import { afterAll, beforeAll, describe, test, vi } from "vitest";
 import { runProgram, startRealCluster } from "../../testbed/src/index.ts";
 import { isChosen } from "../support/cases.ts";
 import { kindFolder } from "../support/kind-folder.ts";
+import { goodCanaryChanges } from "./releases/canary-changes.ts";
 import type { Change } from "./releases/changes.ts";
-import { badRows, blindRows, harmlessSeries, timedRows } from "./releases/rows.ts";
+import { badRows, blindRows, canaryRows, harmlessSeries, timedRows } from "./releases/rows.ts";
 import {
+  canaryAndLossyTenants,
+  canaryAndTenants,
   differentTenants,
   ensureApplicationImages,
   lossyTenants,
@@ -39,7 +42,13 @@ afterAll(async () => {
 });
 
 const chosen = <Row extends readonly [string, unknown]>(rows: readonly Row[]) => rows.filter(([id]) => isChosen(id));
-const harmedIn = ({ tenants }: Outcome): number => tenants.filter(({ isHarmed }) => isHarmed).length;
+const harmedIn = ({ tenants }: Outcome): number => tenants.filter((each) => each.isHarmed && !each.isCanary).length;
+const namesIn = ({ tenants }: Outcome, test: (tenant: TenantOutcome) => boolean): string =>
+  tenants
+    .filter(test)
+    .map(({ name, isCanary }) => (isCanary ? "the canary" : name))
+    .join(", ") || "nobody";
+const downIn = (outcome: Outcome): string => namesIn(outcome, ({ outageSeconds }) => !Number.isFinite(outageSeconds));
 const lostIn = ({ tenants }: Outcome): number => tenants.reduce((sum, { lost }) => sum + lost, 0);
 
 function shortTrialOf(id: string, first: Change, deadlineSeconds: number): Trial {
@@ -69,13 +78,28 @@ async function report(id: string, title: string, running: Promise<Outcome>): Pro
   const startMs = Date.now();
   const outcome = await running;
   const seconds = Math.round((Date.now() - startMs) / 1000);
+  const cells = [
+    `${harmedIn(outcome)} tenants harmed`,
+    `harm to ${namesIn(outcome, ({ isHarmed }) => isHarmed)}`,
+    `${downIn(outcome)} down at the end`,
+    `${lostIn(outcome)} rows lost`,
+    `exit ${outcome.code}`,
+    outcome.warnings.length > 0 ? "the plan warned" : "no warning",
+  ];
   const lines = [
-    `| ${id} | ${title} | ${harmedIn(outcome)} harmed | ${lostIn(outcome)} rows lost | exit ${outcome.code} | ${seconds} s |`,
+    `| ${id} | ${title} | ${cells.join(" | ")} | ${seconds} s |`,
+    ...outcome.warnings.map((text) => `warning: ${text}`),
     ...outcome.tenants.filter(({ failed, lost }) => failed + lost > 0).map(formatTenant),
     ...outcome.output.trimEnd().split("\n").slice(-20),
   ];
   process.stdout.write(`${lines.join("\n    ")}\n`);
   return outcome;
+}
+
+/** The rows of a database that stays down can be counted only after an undo. */
+async function countLostRows(id: string, trial: Trial, outcome: Outcome): Promise<number> {
+  const isReadable = outcome.tenants.every((tenant) => tenant.isReadable);
+  return lostIn(isReadable ? outcome : await report(id, "Its undo", trial.undo(outcome)));
 }
 
 /** Setting up tenants costs more than a revert, so a row takes over those of an earlier row, if they work again. */
@@ -134,18 +158,42 @@ describe("timed releases", () => {
     const trial = await reuseOrSetUp(isLossy ? undefined : used.shift(), fresh);
     const outcome = await release(id, change, trial);
     const longestOutage = Math.max(...outcome.tenants.map(({ outageSeconds }) => outageSeconds));
-    // The rows of a database that stays down can be counted only after an undo.
-    const isReadable = outcome.tenants.every((tenant) => tenant.isReadable);
-    const counted = isReadable ? outcome : await report(id, "Its undo", trial.undo(outcome));
+    const lost = await countLostRows(id, trial, outcome);
     // A revert takes a verified wave for each tenant that has kept the change, which is slower than a new trial.
     const isAsBefore = outcome.tenants.every(({ hasMoved }) => !hasMoved);
     if (!isLossy && isAsBefore && Number.isFinite(longestOutage)) used.push(trial);
     else await trial[Symbol.asyncDispose]();
 
     expect(outcome.output).not.toMatch(noResult);
-    expect.soft(lostIn(counted), "rows lost").toBe(0);
+    expect.soft(lost, "rows lost").toBe(0);
     if (!change.staysDown) expect.soft(longestOutage, "seconds until served again").toBeLessThanOrEqual(180);
     if (goodChanges.includes(change)) expect(outcome.code, outcome.output).toBe(0);
     else expect(harmedIn(outcome), outcome.output).toBe(change.harms);
+  });
+});
+
+// No row takes over the Sites of another, because `traffic` would tolerate more after their failures.
+describe("releases to a canary", () => {
+  const longestFirst = chosen(canaryRows).toSorted(([, a], [, b]) => b.minutes - a.minutes);
+  /** After a stop, all that have moved are verified again, and those that fail twice return one at a time. */
+  const returnSeconds = 420;
+
+  test.concurrent.for(longestFirst)("%s is measured", { timeout }, async ([id, change], { expect }) => {
+    const tenants = id.includes("lossy") ? canaryAndLossyTenants : canaryAndTenants;
+    const options = { cluster, folder: folder.path, tenants, hasVerifyPath: true, hasPrometheus: true, returnSeconds };
+    await using trial = new Trial(id, change, options);
+    await trial.setUp();
+    const outcome = await release(id, change, trial);
+    const isGood = goodCanaryChanges.includes(change);
+
+    expect(outcome.output).not.toMatch(noResult);
+    expect.soft(await countLostRows(id, trial, outcome), "rows lost").toBe(0);
+    if (isGood || change.leavesNobodyDown) expect.soft(downIn(outcome), "down at the end").toBe("nobody");
+    if (isGood) expect(outcome.code, outcome.output).toBe(0);
+    if (isGood)
+      expect(
+        namesIn(outcome, ({ hasMoved }) => !hasMoved),
+        "not moved",
+      ).toBe("nobody");
   });
 });

@@ -1,4 +1,4 @@
-/** What the five different Sites run. It has the pages of the testbed's ledger, but starts no process for a request. */
+/** What the Sites that differ run. It has the pages of the testbed's ledger, but starts no process for a request. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
@@ -14,10 +14,18 @@ export interface Traits {
   readonly writeSeconds?: number;
   readonly needsKey?: boolean;
   readonly spools?: boolean;
+  /** Whether its pool hands out a connection without testing it. */
+  readonly trustsPool?: boolean;
+  /** How much memory a pod takes on, in steps of 4 MB for each write. */
+  readonly growsMegabytes?: number;
+  /** How many writes a pod can take in the long run. It refuses the rest. */
+  readonly writesPerSecond?: number;
 }
 
 const { TRAITS = "{}", DATABASE_URL = "", CACHE_ADDRESS, API_KEY, LOST_SHARE = "0" } = process.env;
-const { poolSize = 1, startSeconds = 0, writeSeconds = 0, needsKey, spools }: Traits = JSON.parse(TRAITS);
+const traits: Traits = JSON.parse(TRAITS);
+const { poolSize = 1, startSeconds = 0, writeSeconds = 0, needsKey, spools } = traits;
+const { trustsPool, growsMegabytes = 0, writesPerSecond } = traits;
 
 /** A session of psql, which ends at an error, and is opened again for the next statement. */
 class Connection {
@@ -25,7 +33,7 @@ class Connection {
 
   /** As in most pools, a connection that has gone stale is replaced before a request fails. */
   async run(statement: string): Promise<void> {
-    if (this.#send !== undefined) await this.#send("");
+    if (this.#send !== undefined && !trustsPool) await this.#send("");
     this.#send ??= this.#open();
     if (!(await this.#send(statement))) throw new Error("the statement has failed");
   }
@@ -52,7 +60,21 @@ const pool = Array.from({ length: poolSize }, () => new Connection());
 let turn = 0;
 const query = (statement: string) => pool[turn++ % poolSize]?.run(statement);
 
+const ballast: Buffer[] = [];
+/** A pod can be this many writes behind, so that a proxy which spreads them unevenly does not overload it. */
+const longestBacklog = 8;
+let busyUntilMs = 0;
+
+function takeLoad(): void {
+  if (ballast.length * 4 < growsMegabytes) ballast.push(Buffer.alloc(4 * 2 ** 20, 1));
+  if (writesPerSecond === undefined) return;
+  const [nowMs, costMs] = [Date.now(), 1000 / writesPerSecond];
+  if (busyUntilMs - nowMs > longestBacklog * costMs) throw new Error("the pod is overloaded");
+  busyUntilMs = Math.max(busyUntilMs, nowMs) + costMs;
+}
+
 async function write(row: string): Promise<void> {
+  takeLoad();
   if (needsKey && API_KEY === undefined) throw new Error("API_KEY is not set");
   if (spools) await writeFile("/tmp/spool", row);
   if (CACHE_ADDRESS !== undefined) {

@@ -18,8 +18,16 @@ export interface Change {
   readonly hostPrefix?: string;
   /** What `apply` has to say, so that no other error counts as a catch. */
   readonly says?: string | RegExp;
+  /** Whether the plan refuses it, with the words of `says`. */
+  readonly isRefused?: boolean;
+  /** What the plan warns of, beside the restart of a single server. */
+  readonly warns?: string | RegExp;
   /** Whether the fault may take minutes to show, so that no wait is shortened. */
   readonly isSlow?: boolean;
+  /** For how long a harmed tenant may be served between its failures, if that is more than twenty seconds. */
+  readonly hidesSeconds?: number;
+  /** For how long Prometheus is out of reach, from when the first Site is verified after its move. The change must restart its database. */
+  readonly outageSeconds?: number;
   /** Whether the manual lists it as a miss. Every other change must harm at most one tenant. */
   readonly isMissed?: boolean;
 }

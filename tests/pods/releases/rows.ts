@@ -1,4 +1,5 @@
 /** The rows of releases.pods.ts, each with the id by which `SLIPWAY_CASES` chooses it. */
+import { canaryChanges, goodCanaryChanges } from "./canary-changes.ts";
 import { badChanges, blindChanges, harmlessChanges } from "./changes.ts";
 import { goodChanges, harmfulChanges } from "./timed-changes.ts";
 
@@ -18,4 +19,12 @@ export const timedRows = [
   ...numbered("harmful", harmfulChanges),
 ];
 
-export const rowIds: readonly string[] = [...badRows, ...blindRows, ...harmlessSeries, ...timedRows].map(([id]) => id);
+export const canaryRows = [
+  ...numbered("canary", canaryChanges),
+  ...numbered("canary-good", goodCanaryChanges),
+  ...numbered("canary-lossy", goodCanaryChanges),
+];
+
+export const rowIds: readonly string[] = [...badRows, ...blindRows, ...harmlessSeries, ...timedRows, ...canaryRows].map(
+  ([id]) => id,
+);

@@ -7,7 +7,12 @@ import type { Traits } from "./application.ts";
 
 export interface Tenant {
   readonly name: string;
-  readonly stage: 1 | 2 | 3;
+  /** Without one, the Site follows the starter's own stages. */
+  readonly stage?: 1 | 2 | 3;
+  /** Whether the Site is the platform's own. Harm to it is no harm to a tenant. */
+  readonly isCanary?: boolean;
+  /** The time between two of its visitor's writes. @default 3 */
+  readonly paceSeconds?: number;
   readonly spec: { readonly env?: readonly object[]; readonly [field: string]: unknown };
 }
 
@@ -22,9 +27,11 @@ export const similarTenants: readonly Tenant[] = [
 const env = [{ name: "API_KEY", value: "key" }];
 const database = { version: "16" };
 const smokeTest = ["sh", "-c", 'timeout 10 wget -qO- "$URL/cgi-bin/write?$(hostname)"'];
-const imageOf = (name: string): string => `images.test/application-${name}:1`;
+const imageOf = ({ name, stage }: Tenant): string => `images.test/application-${name}${stage ?? ""}:1`;
 
-const applications: readonly (Tenant & { readonly traits: Traits; readonly user?: string })[] = [
+type Application = Tenant & { readonly traits: Traits; readonly user?: string };
+
+const applications: readonly Application[] = [
   { name: "a", stage: 1, spec: { replicas: 1 }, traits: {} },
   {
     name: "b",
@@ -43,26 +50,61 @@ const applications: readonly (Tenant & { readonly traits: Traits; readonly user?
   { name: "e", stage: 3, spec: { replicas: 2, database }, traits: { spools: true, poolSize: 6, writeSeconds: 0.7 } },
 ];
 
-export const differentTenants: readonly Tenant[] = applications.map(({ name, stage, spec }) => ({
-  name,
-  stage,
-  spec: { ...spec, image: imageOf(name) },
-}));
+/** At a write each second, two such pods cope, and one refuses a third of the writes. */
+const strained = { startSeconds: 20, writesPerSecond: 0.65 };
+const careless = { growsMegabytes: 120, poolSize: 4, trustsPool: true };
 
-/** The different tenants, of whom two lose one request in five, at random. */
-export const lossyTenants: readonly Tenant[] = differentTenants.map((tenant) => {
-  const env = [...(tenant.spec.env ?? []), { name: "LOST_SHARE", value: "0.2" }];
-  return ["a", "d"].includes(tenant.name) ? { ...tenant, spec: { ...tenant.spec, env } } : tenant;
-});
+/** The first has the options of the starter's `canary.yaml`. */
+const canaryApplications: readonly Application[] = [
+  { name: "a", isCanary: true, paceSeconds: 1, spec: { replicas: 2, restricted: true, cache: {} }, traits: {} },
+  {
+    name: "b",
+    paceSeconds: 1,
+    spec: { replicas: 2, restricted: true, cache: {} },
+    traits: { ...strained, writeSeconds: 0.7 },
+  },
+  { name: "c", paceSeconds: 2, spec: { replicas: 1, database }, traits: careless },
+  { name: "d", paceSeconds: 1, spec: { replicas: 3 }, traits: { ...strained, ...careless } },
+];
 
-/** Resolves to an archive with the images of the different tenants. */
+const withImage = (tenant: Tenant): Tenant => ({ ...tenant, spec: { ...tenant.spec, image: imageOf(tenant) } });
+
+/** Makes the named tenants lose one request in five, at random. */
+function withLosses(tenants: readonly Tenant[], ...names: string[]): readonly Tenant[] {
+  return tenants.map((tenant) => {
+    const env = [...(tenant.spec.env ?? []), { name: "LOST_SHARE", value: "0.2" }];
+    return names.includes(tenant.name) ? { ...tenant, spec: { ...tenant.spec, env } } : tenant;
+  });
+}
+
+export const differentTenants: readonly Tenant[] = applications.map(withImage);
+export const lossyTenants: readonly Tenant[] = withLosses(differentTenants, "a", "d");
+export const canaryAndTenants: readonly Tenant[] = canaryApplications.map(withImage);
+export const canaryAndLossyTenants: readonly Tenant[] = withLosses(canaryAndTenants, "b", "c", "d");
+
+/** Resolves to an archive with the images of the Sites that differ. */
 export function ensureApplicationImages(): Promise<string> {
   const source = readFileSync(join(import.meta.dirname, "application.ts"), "utf8");
   const { code } = transformSync("application.ts", source);
-  const variants = applications.map(({ name, traits, user = "1000" }) => ({
-    name: imageOf(name),
-    user,
-    env: [`TRAITS=${JSON.stringify(traits)}`, "PGCONNECT_TIMEOUT=5"],
+  const variants = [...applications, ...canaryApplications].map((each) => ({
+    name: imageOf(each),
+    user: each.user ?? "1000",
+    env: [`TRAITS=${JSON.stringify(each.traits)}`, "PGCONNECT_TIMEOUT=5"],
   }));
   return ensureScriptImages(code, variants);
+}
+
+/** The namespace and the Site of a tenant, in a trial's own API group. `spec` has the fields that the tenant does not set. */
+export function objectsOf(tenant: Tenant, id: string, spec: object): readonly [namespace: object, site: object] {
+  const namespace = `${id}-${tenant.name}`;
+  const labels = {
+    ...(tenant.stage && { stage: `${tenant.stage}` }),
+    ...(tenant.isCanary && { canary: "true" }),
+    "pod-security.kubernetes.io/enforce": tenant.spec.restricted ? "restricted" : "baseline",
+  };
+  const metadata = { namespace, name: "shop" };
+  return [
+    { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace, labels } },
+    { apiVersion: `${id}.example/v1`, kind: "Site", metadata, spec: { ...spec, ...tenant.spec } },
+  ];
 }

@@ -24,9 +24,9 @@ export class Visitor {
     this.host = host;
   }
 
-  start(): void {
+  start(paceSeconds = 3): void {
     let count = 0;
-    this.#timer = setInterval(() => void this.#visit(`row-${count++}`), 3_000);
+    this.#timer = setInterval(() => void this.#visit(`row-${count++}`), paceSeconds * 1000);
   }
 
   stop(): void {
@@ -52,10 +52,14 @@ export class Visitor {
   }
 }
 
-/** The seconds from the first failed request to the lasting end of the failures: 0 without any, and infinite if they go on. */
-export function outageSecondsOf(visits: readonly Visit[]): number {
+/**
+ * The seconds from the first failed request to the lasting end of the failures: 0 without any, and infinite if they go on.
+ * @param calmMs for how long all requests must have been served
+ */
+export function outageSecondsOf(visits: readonly Visit[], calmMs: number): number {
   const first = visits.find(({ isServed }) => !isServed);
   if (first === undefined) return 0;
   const [next, ...later] = visits.slice(visits.findLastIndex(({ isServed }) => !isServed) + 1);
-  return next && later.length >= 7 ? Math.ceil((next.atMs - first.atMs) / 1000) : Number.POSITIVE_INFINITY;
+  const isOver = next && later.some(({ atMs }) => atMs >= next.atMs + calmMs);
+  return isOver ? Math.ceil((next.atMs - first.atMs) / 1000) : Number.POSITIVE_INFINITY;
 }
