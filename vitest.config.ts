@@ -29,8 +29,9 @@ const isolated = [
 /** These limits only end what hangs: on a busy machine, a test may wait long for the CPU. */
 const limits = { testTimeout: 300_000, hookTimeout: 300_000 };
 
-/** A suite with a `tag` runs only the tests that have this mark. */
+/** The marks that a test can have. A suite with a `tag` runs only the tests that have that one. */
 const tags = [
+  { name: "shell", description: "needs a POSIX shell, which Windows lacks", skip: process.platform === "win32" },
   { name: "ci", description: "CI runs this test, and a later tier the rest of its file." },
   { name: "release", description: "A release runs this test, and the long tier the rest of its file." },
   { name: "drawn", description: "A numbered history, of which later tiers play hundreds." },

@@ -12,7 +12,7 @@ const clients = {
 
 async function start(mode: keyof typeof clients) {
   const platform = await startPlatform({ namespaces: ["tenant-a", "tenant-b"] });
-  for (const definition of readObjects("examples/platform/definitions")) {
+  for (const definition of readObjects("packages/cli/examples/platform/definitions")) {
     if (definition.metadata.name === "vm-disk") await platform.client.create(definition);
   }
   const list = vi.fn(platform.client.list);

@@ -53,7 +53,7 @@ export async function startPlatform(options: PlatformOptions = {}): Promise<Plat
 }
 
 export function shippedDefinitions(): Definition[] {
-  return readObjects("examples/platform/definitions").map((object) => {
+  return readObjects("packages/cli/examples/platform/definitions").map((object) => {
     const { definition, problems, warnings } = readDefinition(object, defaultReleaseFlags);
     const wrong = [...problems, ...warnings];
     if (definition === undefined || wrong.length > 0)

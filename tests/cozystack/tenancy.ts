@@ -23,7 +23,7 @@ export async function startTenancy(): Promise<TestCluster> {
     chart: tenantChart,
     admission: [tenantHosts(() => cluster.client)],
   });
-  for (const object of [...applicationRoles, ...readObjects("examples/platform/definitions")])
+  for (const object of [...applicationRoles, ...readObjects("packages/cli/examples/platform/definitions")])
     await cluster.client.create(object);
   const host = { ...systemHost(() => {}), now: cluster.clock.now };
   const served = await serveDefinitions({ ...cluster, flags: defaultReleaseFlags, host });

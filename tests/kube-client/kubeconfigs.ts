@@ -154,7 +154,8 @@ export async function kubeconfigTable(clients: Readonly<Record<string, Client>>)
   };
 
   describe.for(Object.entries(clients))("%s", ([name, client]) => {
-    test.for(Object.entries(rows))("%s", async ([, row]) => {
+    test.for(Object.entries(rows))("%s", async ([, row], { skip }) => {
+      skip(process.platform === "win32" && "exec" in (row.user ?? {}), "needs a POSIX shell, which Windows lacks");
       const { user = { token: "abc" }, env = {}, encode = (text: string) => text } = row;
       const cluster = { server: at("https", servers.secure), ...trusting(servers.ca), ...row.cluster };
       const config = {

@@ -59,7 +59,7 @@ export async function startCozystackCluster(hasCilium = false, https?: HttpsClie
   // Managers are in the order of the seconds in which they wrote, and some answers quote them.
   const started = await start({ definitions, namespaces, https, stoppedAt: new Date("2026-11-30T12:50:00Z") });
   const { server, client } = started.cluster;
-  for (const definition of readObjects("examples/platform/definitions")) await client.create(definition);
+  for (const definition of readObjects("packages/cli/examples/platform/definitions")) await client.create(definition);
   const ownHost = host(started.now, (message, error) => started.failures.push(`${message}: ${String(error)}`));
   const releases = new Releases({ client, host: ownHost });
   const kinds = shippedDefinitions().map((definition) => applicationKind(definition, releases, { host: ownHost }));

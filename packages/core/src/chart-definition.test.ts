@@ -32,7 +32,9 @@ afterEach(() => {
 
 const metadataOf = (app: App): unknown[] => app.compile().map(({ value }) => value.lookup(["metadata"]).toJSON());
 
-test("releases go to their own namespace, their chart's or the set's, and share one definition", () => {
+test("releases go to their own namespace, their chart's or the set's, and share one definition", {
+  tags: "shell",
+}, () => {
   const app = new App();
   const props = { chart: "c", helmExecutable: join(folder, "helm") };
   const chart = new Chart(app, "a", { namespace: "chart" });
@@ -48,7 +50,7 @@ test("releases go to their own namespace, their chart's or the set's, and share 
   ]);
 });
 
-test("a definition that the program has itself wins over the chart's", () => {
+test("a definition that the program has itself wins over the chart's", { tags: "shell" }, () => {
   const app = new App();
   const chart = new Chart(app, "a");
   new Helm(chart, "h", { chart: "c", helmExecutable: join(folder, "helm") });

@@ -122,7 +122,7 @@ describe("the command line is that of cdk8s, and looked up at the call:", () => 
   });
 });
 
-test("what it prints is included, read as kubectl reads it, and leaves no file behind", () => {
+test("what it prints is included, read as kubectl reads it, and leaves no file behind", { tags: "shell" }, () => {
   const helmExecutable = program(`${manifests}cat "$3" >&2`);
   const { helm, chart } = render({ helmExecutable, values: { a: 1 } });
   expect(helm.releaseName).toBe("test-sample-c8e2763d");
@@ -140,7 +140,7 @@ test("what it prints is included, read as kubectl reads it, and leaves no file b
   expect(leftovers()).not.toEqual([]);
 });
 
-test("values reach helm in a file that is there while it runs", () => {
+test("values reach helm in a file that is there while it runs", { tags: "shell" }, () => {
   const helmExecutable = program(
     `printf 'apiVersion: v1\\nkind: ConfigMap\\nmetadata: {name: a}\\ndata:\\n  values: |\\n'; sed 's/^/    /' "$3"`,
   );
@@ -148,7 +148,7 @@ test("values reach helm in a file that is there while it runs", () => {
   expect(chart.toJson()[0].data).toEqual({ values: 'image:\n  tag: "1e3"\n' });
 });
 
-describe("errors in the words of cdk8s, and no file left behind:", () => {
+describe("errors in the words of cdk8s, and no file left behind:", { tags: "shell" }, () => {
   const values = { a: 1 };
   test.for([
     {
@@ -207,7 +207,7 @@ describe("errors in the words of cdk8s, and no file left behind:", () => {
   });
 });
 
-test("more than 10 MiB is asked for again, where cdk8s gives up", { timeout: 60_000 }, () => {
+test("more than 10 MiB is asked for again, where cdk8s gives up", { tags: "shell", timeout: 60_000 }, () => {
   const ran = join(folder, "ran");
   const helmExecutable = program(`echo x >> '${ran}'${manifests}head -c 11000000 /dev/zero | tr '\\0' '#'`);
   expect(() => renderTheirs({ helmExecutable })).toThrow("ENOBUFS");
@@ -216,7 +216,7 @@ test("more than 10 MiB is asked for again, where cdk8s gives up", { timeout: 60_
   expect(readFileSync(ran, "utf8")).toBe("x\nx\n");
 });
 
-test("hooks and tests are among the objects, and told from them", () => {
+test("hooks and tests are among the objects, and told from them", { tags: "shell" }, () => {
   const helmExecutable = program(`${manifests}
 echo '---'
 echo '{"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "wipe", "annotations": {"helm.sh/hook": "pre-delete"}}}'

@@ -6,7 +6,7 @@ test.for([
   [".slipway/kubeconfig", "/usr/.slipway/kubeconfig"],
   ["my data/kubeconfig", "/usr/my data/kubeconfig"],
   ["/team's $HOME; `data`/kubeconfig", "/team's $HOME; `data`/kubeconfig"],
-] as const)("a shell takes the path %s as it is", ([path, expected]) => {
+] as const)("a shell takes the path %s as it is", { tags: "shell" }, ([path, expected]) => {
   const script = `${kubeconfigCommand(path, "/usr", "linux")}\nprintenv KUBECONFIG`;
   expect(execFileSync("bash", ["-c", script], { cwd: "/usr", encoding: "utf8" })).toBe(`${expected}\n`);
 });

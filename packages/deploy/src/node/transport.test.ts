@@ -284,7 +284,9 @@ describe("a credential plugin", () => {
     expect(renewed).not.toBe(first);
   });
 
-  test("is shared only by connections that it cannot tell apart, and other logins take turns", async () => {
+  test("is shared only by connections that it cannot tell apart, and other logins take turns", {
+    tags: "shell",
+  }, async () => {
     const folder = await mkdtemp(join(tmpdir(), "slipway-logins-"));
     toClose.push(() => rm(folder, { recursive: true }));
     const { url } = await listen(({ headers }, response) => response.end(headers.authorization));

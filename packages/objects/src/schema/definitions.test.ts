@@ -8,7 +8,7 @@ import { prune } from "./prune.ts";
 import { parseStructuralSchema } from "./structural.ts";
 import { validate } from "./validate.ts";
 
-const folder = new URL("../../../../examples/platform/definitions/", import.meta.url);
+const folder = new URL("../../../cli/examples/platform/definitions/", import.meta.url);
 
 interface Definition {
   readonly spec: { readonly application: { readonly openAPISchema: string } };
