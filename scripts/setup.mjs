@@ -259,7 +259,7 @@ async function writeStamp(path, content) {
 }
 
 /** @param {string} a @param {string} b */
-function byCodeUnit(a, b) {
+export function byCodeUnit(a, b) {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 

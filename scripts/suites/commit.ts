@@ -1,40 +1,44 @@
 /** What git says about the working tree. */
 import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
-import { root, SetupError } from "../setup.mjs";
+import { byCodeUnit, root, SetupError } from "../setup.mjs";
 
 function git(...args: readonly string[]): string {
-  return execFileSync("git", args, { cwd: root, encoding: "utf8", maxBuffer: 2 ** 30, stdio: "pipe" }).trim();
-}
-
-/** If files have been changed or added since the commit, `+` and a digest of the changes follow its name. */
-export function currentCommit(): string {
   try {
-    const commit = git("rev-parse", "HEAD").slice(0, 8);
-    const changed = git("--no-optional-locks", "status", "--porcelain", "--untracked-files=all");
-    if (changed === "") return commit;
-    return `${commit}+${createHash("sha256").update(changed).update(git("diff", "HEAD")).digest("hex").slice(0, 6)}`;
+    return execFileSync("git", ["--no-optional-locks", ...args], {
+      cwd: root,
+      encoding: "utf8",
+      maxBuffer: 2 ** 30,
+      stdio: "pipe",
+    }).trim();
   } catch (cause) {
-    const remedy = "Passes are recorded per commit, so run this in a clone, with git installed.";
-    throw new SetupError(`${(cause as Error).message.trim()}\n${remedy}`, { cause });
+    throw new SetupError(`${(cause as Error).message.trim()}\nRun this in a clone, with git installed.`, { cause });
   }
 }
 
-/** Whether a name from {@link currentCommit} stands for the commit itself. */
-export function isClean(commit: string): boolean {
-  return !commit.includes("+");
+const pathsIn = (output: string): string[] => output.split("\0").filter((path) => path !== "");
+
+/** If files have been changed or added since the commit, `+` follows its name. */
+export function currentCommit(): string {
+  const isClean = git("status", "--porcelain", "--untracked-files=all") === "";
+  return `${git("rev-parse", "HEAD").slice(0, 8)}${isClean ? "" : "+"}`;
 }
 
-/** Returns the files in which HEAD differs from a commit, or `undefined` if this clone lacks that commit. */
-export function changedSince(commit: string): string[] | undefined {
+/** Returns what a clone would have if everything were committed, and the files that have only been deleted from the disk. */
+export function listFiles(): string[] {
+  return pathsIn(git("ls-files", "-z", "--cached", "--others", "--exclude-standard")).sort(byCodeUnit);
+}
+
+/** Returns the files that have been edited, added or deleted since the history of HEAD parted from that of a commit. */
+export function changedSince(commit: string): string[] {
+  let base: string;
   try {
-    return git("diff", "--name-only", "--no-renames", "-z", commit, "HEAD", "--").split("\0");
-  } catch {
-    return undefined;
+    base = git("merge-base", "--end-of-options", commit, "HEAD");
+  } catch (cause) {
+    const remedy = "Name the commit that your work began at, as in: npm run check -- changed HEAD~1";
+    throw new SetupError(`This clone has no commit ${commit} that shares a history with HEAD. ${remedy}`, { cause });
   }
-}
-
-/** Returns a seed from 1 to 2^30, which leaves room for the seeds that follow it. */
-export function seedOf(commit: string): number {
-  return 1 + (Number.parseInt(commit.slice(0, 8), 16) % 2 ** 30);
+  return [
+    ...pathsIn(git("diff", "--name-only", "--no-renames", "-z", base, "--")),
+    ...pathsIn(git("ls-files", "-z", "--others", "--exclude-standard")),
+  ];
 }

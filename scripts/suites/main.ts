@@ -1,39 +1,44 @@
+import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { SetupError } from "../setup.mjs";
-import { chooseFiles, chooseSuites } from "./choose.ts";
-import { currentCommit } from "./commit.ts";
+import { runChanged } from "./changed.ts";
+import { chooseChecks, chooseFiles } from "./choose.ts";
+import { Inputs } from "./inputs.ts";
 import { longestFirst, planMinutes } from "./lanes.ts";
-import { byOldestPass, describeOwed } from "./passes.ts";
+import { byOldestPass, describeOwed, findOwed } from "./owed.ts";
+import { type Part, splitForCores } from "./parts.ts";
 import { print, printNames, printTotal } from "./print.ts";
 import { printRelease, runRelease } from "./release.ts";
 import { type Limits, runAndRecord } from "./run-and-record.ts";
-import { findGaps, type Suite } from "./suite.ts";
+import { bySuite, type Check, findGaps } from "./suite.ts";
 import { table } from "./table.ts";
+import { minutesOf, renewTimes, saveTimes, timesFile } from "./times.ts";
 
-const usage = `npm test [-- FILE…]              runs the quick suites, or some files; further arguments are Vitest's
-npm run check [-- NAME…]         runs what CI runs, or the suites or tiers of these names
-npm run check -- release         runs what a release has to pass, apart from what has passed at this commit
-npm run test:long [-- NAME…]     runs the long suites, first those that have gone longest without a pass
+const usage = `npm test [-- FILE…]                 runs the quick suites, or some files; further arguments are Vitest's
+npm run check [-- NAME…]            runs what CI runs, or the suites or tiers of these names
+npm run check -- changed [COMMIT]   runs, for five minutes, what is nearest to the changes since origin/main or that commit
+npm run check -- release            runs what a release has to pass, apart from what has passed with the same inputs
+npm run test:long [-- NAME…]        runs these long suites, or all that are owed, first those longest without a pass
 
   --list           shows the suites instead of running them
-  --minutes N      starts only suites that fit into that time, and stops when it is up
+  --minutes N      starts only what fits into that time, and stops when it is up
   --context NAME   runs pods in that context of your kubeconfig, and installs and removes Slipway's controller there.
-                   The images are loaded into a cluster of kind. Load \`npm run testbed -- images\` into any other.`;
+                   The images are loaded into a cluster of kind. Load \`npm run testbed -- images\` into any other.
+  --save-times     writes the times of this machine's latest passes to ${timesFile}, and runs nothing`;
 
 const options = {
   help: { type: "boolean", short: "h" },
   list: { type: "boolean" },
   minutes: { type: "string" },
   context: { type: "string" },
+  "save-times": { type: "boolean" },
 } as const;
 
-const tiersOf: Readonly<Record<string, readonly Suite["tier"][]>> = {
+const tiersOf: Readonly<Record<string, readonly string[]>> = {
   test: ["quick"],
   check: ["quick", "ci"],
   long: ["long"],
 };
-
-const long = chooseSuites(table, ["long"]);
 
 /** The first argument names the npm script. Resolves to the exit code. */
 export async function main([script = "check", ...args]: readonly string[]): Promise<number> {
@@ -55,62 +60,77 @@ export async function main([script = "check", ...args]: readonly string[]): Prom
 
 async function runNamed(script: string, args: string[], signal: AbortSignal): Promise<number> {
   const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
-  const isRelease = positionals.includes("release");
+  if (values.help) {
+    print(usage);
+    return 0;
+  }
   const minutes = values.minutes === undefined ? undefined : Number(values.minutes);
   if (minutes !== undefined && !(minutes > 0 && minutes <= 10_000))
     throw new SetupError("--minutes takes a number above 0 and up to 10000.");
   if (values.context === "") throw new SetupError("--context takes the name of a context, such as kind-kind.");
-  if (isRelease && values.context !== undefined)
-    throw new SetupError("Some tests of a release run only on the testbed's own node. Leave out --context.");
+  process.env.SLIPWAY_PODS_CONTEXT = values.context ?? "";
   const gaps = findGaps(table);
   if (gaps.length > 0) throw new SetupError([...gaps, "Correct scripts/suites/table.ts."].join("\n"));
-  const chosen = chooseSuites(table, positionals.length > 0 ? positionals : (tiersOf[script] ?? []));
 
-  const shortest = Math.min(...chosen.map((suite) => suite.minutes));
-  if (minutes !== undefined && minutes <= shortest)
-    throw new SetupError(`No suite fits into ${minutes} min. Allow more than the ${shortest} min of the shortest.`);
-
-  if (values.help) print(usage);
-  else if (values.list) {
-    list(script === "check" && positionals.length === 0 ? table : chosen);
-    if (isRelease) printRelease(chosen, long, currentCommit());
-    else if (chosen.every(({ tier }) => tier === "long")) printOwed(currentCommit());
-  } else {
-    process.env.SLIPWAY_PODS_CONTEXT = values.context ?? "";
-    if (isRelease) return runRelease(chosen, long, { minutes, signal });
-    return run(script === "long" ? byOldestPass(chosen) : longestFirst(chosen), { minutes, signal });
+  if (values["save-times"]) {
+    saveTimes(renewTimes(table));
+    print(`${timesFile} now has the times of this machine's latest passes.`);
+    return 0;
   }
-  return 0;
+  if (positionals[0] === "changed") {
+    if (positionals.length > 2) throw new SetupError("changed takes one commit at most, as in: changed HEAD~1");
+    return runChanged(table, positionals[1] ?? "origin/main", { minutes, signal }, values.list);
+  }
+  const isRelease = positionals.includes("release");
+  const listsAll = values.list && script === "check" && positionals.length === 0;
+  const names = positionals.length > 0 ? positionals : listsAll ? ["release", "long"] : (tiersOf[script] ?? []);
+  const checks = chooseChecks(table, names);
+  const isLong = names.length === 1 && names[0] === "long";
+  if (values.list) {
+    list(checks);
+    if (isRelease) printRelease(findOwed(checks, new Inputs()).owed);
+    if (isLong) printOwed(checks);
+    return 0;
+  }
+  if (isRelease) return runRelease(checks, { minutes, signal });
+
+  const due = isLong ? byOldestPass(findOwed(checks, new Inputs()).owed) : checks;
+  const parts = splitForCores(due, availableParallelism());
+  const shortest = Math.ceil(Math.min(...parts.map((part) => part.minutes)));
+  if (parts.length > 0 && minutes !== undefined && parts.every((part) => part.minutes >= minutes))
+    throw new SetupError(`Nothing fits into ${minutes} min. Allow more than the ${shortest} min of the shortest part.`);
+  return run(isLong ? parts : longestFirst(parts), { minutes, signal }, isLong ? checks : undefined);
 }
 
-function list(suites: readonly Suite[]): void {
-  print(`${"NAME".padEnd(22)}TIER     MINUTES  NEEDS`);
-  for (const { name, tier, minutes, needs = [] } of suites)
-    print(`${name.padEnd(22)}${tier.padEnd(9)}${String(minutes).padEnd(9)}${needs.join(", ")}`);
-  print(`Side by side on two cores, they take about ${Math.ceil(planMinutes(suites, 2))} min, builds aside.`);
+function list(checks: readonly Check[]): void {
+  print(`${"NAME".padEnd(24)}TIER     MINUTES  NEEDS`);
+  for (const [{ name, tier, needs = [] }, some] of bySuite(checks))
+    print(`${name.padEnd(24)}${tier.padEnd(9)}${minutesOf(some).toFixed(1).padEnd(9)}${needs.join(", ")}`);
+  const minutes = planMinutes(splitForCores(checks, 2), 2);
+  print(`Side by side on two cores, they take about ${Math.ceil(minutes)} min, builds aside.`);
 }
 
-async function run(suites: readonly Suite[], limits: Limits): Promise<number> {
-  const has = (tier: Suite["tier"]): boolean => suites.some((suite) => suite.tier === tier);
-  const commit = has("long") || has("release") ? currentCommit() : undefined;
-  const results = await runAndRecord(suites, limits, commit);
-  if (commit !== undefined && has("long")) printOwed(commit);
-  const verdictOf = (suite: Suite) => results.find((result) => result.suite === suite)?.verdict ?? "stopped";
-  // A long suite that has had no time stays owed. Any other suite has to end.
-  const unfinished = suites.filter(
-    (suite) => verdictOf(suite) === "stopped" && (suite.tier !== "long" || limits.signal.aborted),
-  );
-  const failed = suites.filter((suite) => verdictOf(suite) === "failed");
-  const skipped = suites.filter((suite) => verdictOf(suite) === "skipped");
-  for (const [title, some] of Object.entries({ skipped, unfinished, failed })) printNames(title, some);
-  return printTotal(results, unfinished.length);
+/** @param long the long tier, if that is what runs. What has no time then stays owed, whereas any other part has to end. */
+async function run(parts: readonly Part[], limits: Limits, long?: readonly Check[]): Promise<number> {
+  const results = await runAndRecord(parts, limits);
+  if (long !== undefined) printOwed(long);
+  const suitesThat = (verdict: string) =>
+    parts
+      .filter((part) => (results.find((result) => result.part === part)?.verdict ?? "stopped") === verdict)
+      .map(({ suite }) => suite);
+  const unfinished = long === undefined || limits.signal.aborted ? suitesThat("stopped") : [];
+  for (const [title, some] of Object.entries({
+    skipped: suitesThat("skipped"),
+    unfinished,
+    failed: suitesThat("failed"),
+  }))
+    printNames(title, some);
+  return printTotal(results, new Set(unfinished).size);
 }
 
-function printOwed(commit: string): void {
-  const owed = describeOwed(long, commit);
+function printOwed(long: readonly Check[]): void {
+  const owed = describeOwed(byOldestPass(findOwed(long, new Inputs()).owed));
   print(
-    owed.length === 0
-      ? `Every long suite has passed at ${commit}.`
-      : [`Still owed at ${commit}:`, ...owed].join("\n  "),
+    owed.length === 0 ? "Every long suite has passed with its present inputs." : ["Still owed:", ...owed].join("\n  "),
   );
 }

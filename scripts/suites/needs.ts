@@ -89,6 +89,12 @@ const setUps = {
     return {};
   },
 
+  /** Its tests reach into the node, or need its ingress, so the cluster of a context will not do. */
+  "own-node": providingNothing(async () => {
+    if (process.env.SLIPWAY_PODS_CONTEXT)
+      throw new MachineLacksError(["the testbed's own node, which --context replaces"]);
+  }),
+
   async "only-loopback"() {
     const args = ["--map-root-user", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
     if (!(await succeeds("unshare", ...args, "true")))

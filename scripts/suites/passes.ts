@@ -1,55 +1,64 @@
-/** At which commits each suite has passed, and when. The record is outside the repository, so all clones on a machine share it. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+/** With which inputs each check has passed. The record is outside the repository, so all clones on a machine share it. */
+import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { join } from "node:path";
-import { formatSkips, parseSkips } from "./skips.ts";
+import { dirname, join } from "node:path";
 import type { Suite } from "./suite.ts";
 
-interface Pass {
+export interface Pass {
+  readonly version: 1;
+  readonly check: string;
+  /** The digest of all that the check depends on. */
+  readonly inputs: string;
+  /** It only tells people where the pass comes from. */
   readonly commit: string;
   readonly time: string;
+  readonly seconds: number;
   /** The reason of each test that was skipped. */
   readonly skips: readonly string[];
 }
 
-/** The folder has a file for each commit, with the time of the pass and then its skips. */
-function folderOf({ name }: Suite): string {
-  return join(process.env.XDG_STATE_HOME || join(homedir(), ".local/state"), "slipway/passes", name);
+type Entry = Pass | { readonly version: 1; readonly failed: string };
+
+/** The file has a line of JSON for each entry. */
+function fileOf({ name }: Suite): string {
+  return join(process.env.XDG_STATE_HOME || join(homedir(), ".local/state"), "slipway/passes", `${name}.jsonl`);
 }
 
-export function recordPass(suite: Suite, commit: string, time: Date, skips: readonly string[] = []): void {
-  mkdirSync(folderOf(suite), { recursive: true });
-  writeFileSync(join(folderOf(suite), commit), `${[time.toISOString(), ...formatSkips(skips)].join("\n")}\n`);
+function append(suite: Suite, entries: readonly Entry[]): void {
+  mkdirSync(dirname(fileOf(suite)), { recursive: true });
+  // A line begins with its break, so that one which a crash has cut off does not spoil the next.
+  appendFileSync(fileOf(suite), entries.map((entry) => `\n${JSON.stringify(entry)}`).join(""));
 }
 
-/** The latest pass comes first. A damaged record is no pass. */
+export function recordPasses(suite: Suite, passes: readonly Pass[]): void {
+  append(suite, passes);
+}
+
+/** A check that fails is owed again, although it may have passed with the same inputs before. */
+export function withdrawPasses(suite: Suite, inputs: readonly string[]): void {
+  append(
+    suite,
+    inputs.map((failed) => ({ version: 1, failed })),
+  );
+}
+
+/** The latest pass comes last. A damaged line is no pass. */
 export function readPasses(suite: Suite): Pass[] {
-  const folder = folderOf(suite);
-  return (existsSync(folder) ? readdirSync(folder) : [])
-    .map((commit) => {
-      const text = readFileSync(join(folder, commit), "utf8");
-      return { commit, time: text.split("\n")[0] ?? "", skips: parseSkips(text) };
-    })
-    .filter(({ time }) => Date.parse(time) > 0)
-    .sort((a, b) => Date.parse(b.time) - Date.parse(a.time));
+  const lines = existsSync(fileOf(suite)) ? readFileSync(fileOf(suite), "utf8").split("\n") : [];
+  const entries = lines.flatMap(parseEntry);
+  const failedAt = new Map(
+    entries.flatMap((entry, index) => ("failed" in entry ? [[entry.failed, index] as const] : [])),
+  );
+  return entries.flatMap((entry, index) =>
+    "failed" in entry || index < (failedAt.get(entry.inputs) ?? 0) ? [] : [entry],
+  );
 }
 
-export function hasPassed(suite: Suite, commit: string): boolean {
-  return readPasses(suite).some((pass) => pass.commit === commit);
-}
-
-/** Sorts the suites so that the one that has gone longest without a pass comes first. */
-export function byOldestPass(suites: readonly Suite[]): Suite[] {
-  const timeOf = (suite: Suite): number => Date.parse(readPasses(suite)[0]?.time ?? "") || 0;
-  return suites.toSorted((a, b) => timeOf(a) - timeOf(b));
-}
-
-/** Returns a line for each suite that has not passed at this commit. */
-export function describeOwed(suites: readonly Suite[], commit: string): string[] {
-  return byOldestPass(suites.filter((suite) => !hasPassed(suite, commit))).map((suite) => {
-    const [pass] = readPasses(suite);
-    const last =
-      pass === undefined ? "has never passed here" : `last passed on ${pass.time.slice(0, 10)} at ${pass.commit}`;
-    return `${suite.name} (${suite.minutes} min) ${last}`;
-  });
+function parseEntry(line: string): Entry[] {
+  try {
+    const entry: Entry = JSON.parse(line);
+    return entry.version === 1 ? [entry] : [];
+  } catch {
+    return [];
+  }
 }

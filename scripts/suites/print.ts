@@ -1,21 +1,21 @@
 import { type Counts, formatCounts, sumCounts } from "../counts.mjs";
-import type { Result } from "./run-suites.ts";
+import type { Result } from "./run-parts.ts";
 import { formatSkips } from "./skips.ts";
 
 export function print(text: string): void {
   process.stdout.write(`${text.replace(/^(?=.)/gm, "  ")}\n`);
 }
 
-export function printResult({ suite, verdict, counts, output, minutes, setUpMinutes }: Result): void {
-  if (verdict === "failed" && output !== "") print(output.trimEnd().replace(/^/gm, `${suite.name} | `));
+export function printResult({ part, verdict, counts, output, minutes, setUpMinutes }: Result): void {
+  if (verdict === "failed" && output !== "") print(output.trimEnd().replace(/^/gm, `${part.name} | `));
   const summary = verdict === "skipped" || verdict === "stopped" ? verdict : formatCounts(counts);
   const setUp = setUpMinutes < 0.1 ? "" : ` (after ${setUpMinutes.toFixed(1)} min of set-up)`;
-  print(`${suite.name.padEnd(22)}${minutes.toFixed(1).padStart(4)} min  ${summary}${setUp}`);
+  print(`${part.name.padEnd(24)}${minutes.toFixed(1).padStart(4)} min  ${summary}${setUp}`);
 }
 
 /** Prints the names of some suites after a title, unless there are none. */
 export function printNames(title: string, suites: readonly { readonly name: string }[]): void {
-  if (suites.length > 0) print(`${title}: ${suites.map(({ name }) => name).join(" ")}`);
+  if (suites.length > 0) print(`${title}: ${[...new Set(suites.map(({ name }) => name))].join(" ")}`);
 }
 
 /**

@@ -1,160 +1,163 @@
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { findChanged } from "./changed-suites.ts";
-import { currentCommit, seedOf } from "./commit.ts";
-import { recordPass } from "./passes.ts";
+import { byOldestPass, describeOwed, findOwed } from "./owed.ts";
+import { split } from "./parts.ts";
+import { type Pass, readPasses, recordPasses } from "./passes.ts";
 import { runRelease } from "./release.ts";
-import type { Suite } from "./suite.ts";
-import { table } from "./table.ts";
+import { findPassed, runAndRecord } from "./run-and-record.ts";
+import type { Result } from "./run-parts.ts";
+import { ScratchRepository } from "./scratch-repository.ts";
+import { checksOf, type Suite } from "./suite.ts";
+import { renewTimes } from "./times.ts";
 
-let folder: string;
+let repository: ScratchRepository;
 let printed: string;
 
-const git = (...args: string[]) =>
-  execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@example.com", ...args], { stdio: "pipe" });
-
-function write(path: string): void {
-  mkdirSync(dirname(join(folder, "tree", path)), { recursive: true });
-  writeFileSync(join(folder, "tree", path), "more\n", { flag: "a" });
-}
-
-function commit(path: string): string {
-  write(path);
-  git("add", "--all");
-  git("commit", "--no-gpg-sign", "--message", path);
-  return currentCommit();
-}
-
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "slipway-release-"));
-  vi.stubEnv("XDG_STATE_HOME", folder);
-  vi.stubEnv("GIT_DIR", join(folder, "git")).stubEnv("GIT_WORK_TREE", join(folder, "tree"));
-  vi.stubEnv("GIT_INDEX_FILE", undefined);
-  mkdirSync(join(folder, "tree"));
-  git("init");
-  commit("README.md");
+  repository = new ScratchRepository({ "packages/p/src/index.ts": "", "docs/page.md": "" });
   printed = "";
   vi.spyOn(process.stdout, "write").mockImplementation((text) => {
     printed += text;
     return true;
   });
 });
+afterEach(() => vi.restoreAllMocks());
 
-afterEach(() => {
-  vi.restoreAllMocks();
-  vi.unstubAllEnvs();
-  rmSync(folder, { recursive: true });
-});
-
-const at = (path: string): string => JSON.stringify(join(folder, path));
+const at = (path: string): string => join(repository.folder, path);
 /** The suite notes each of its runs. */
-const suite = (name: string, code = ""): Suite => ({
+const suite = (name: string, code = "", row: Partial<Suite> = {}): Suite => ({
   name: `fake-release-${name}`,
   tier: "release",
-  minutes: 0,
-  commands: [["-e", `fs.appendFileSync(${at(name)}, "x"); ${code}`]],
+  commands: [["-e", `fs.appendFileSync(${JSON.stringify(at(name))}, "x"); ${code}`]],
+  reads: [],
+  ...row,
 });
-const runsOf = (name: string): number => (existsSync(join(folder, name)) ? readFileSync(join(folder, name)).length : 0);
-const release = (tier: Suite[], signal = new AbortController().signal) => runRelease(tier, [], { signal });
+const runsOf = (name: string): number => (existsSync(at(name)) ? readFileSync(at(name)).length : 0);
+const never = new AbortController().signal;
+const release = (tier: Suite[], signal = never) =>
+  runRelease(tier.flatMap(checksOf), { signal }, repository.readInputs);
+const runLikeCi = (tier: Suite[]) =>
+  runAndRecord(
+    split(tier.flatMap(checksOf), () => 1),
+    { signal: never },
+    repository.readInputs,
+  );
+const edit = (path: string): void => {
+  repository.append(path);
+  repository.commit();
+};
+const passOf = (check: string, more: Partial<Pass>): Pass => ({
+  ...{ version: 1, check, inputs: "other", commit: "aaa", time: "2026-01-01T00:00:00Z", seconds: 1, skips: [] },
+  ...more,
+});
 
-test("an interrupted run goes on where it was, and another commit starts anew", async () => {
-  const tier = [suite("short"), suite("long", `if (!fs.existsSync(${at("go")})) setInterval(() => {}, 1000)`)];
+test("an interrupted run goes on where it was, an edited page owes nothing, and the product owes all", async () => {
+  const waits = `if (!fs.existsSync(${JSON.stringify(at("go"))})) setInterval(() => {}, 1000)`;
+  const tier = [suite("short"), suite("long", waits)];
   const interrupt = new AbortController();
   const interrupted = release(tier, interrupt.signal);
   await expect.poll(() => printed.includes("1 passed") && runsOf("long")).toBe(1);
   interrupt.abort();
   expect(await interrupted).toBe(1);
-  const first = currentCommit();
-  expect(printed).toContain(`still owes at ${first}: fake-release-long\n1 passed, 1 failed\n`);
+  expect(printed).toMatch(/still owes at \w+:\n +fake-release-long .*\n.* is incomplete\.\n1 passed, 1 failed\n$/);
 
-  writeFileSync(join(folder, "go"), "");
+  writeFileSync(at("go"), "");
   expect(await release(tier)).toBe(0);
-  expect(printed).toContain(`The release tier has passed at ${first}.`);
+  expect(printed).toMatch(/The release tier has passed at \w{8}\./);
+  edit("docs/page.md");
+  expect(await release(tier)).toBe(0);
   expect([runsOf("short"), runsOf("long")]).toEqual([1, 2]);
 
-  commit("README.md");
+  edit("packages/p/src/index.ts");
   expect(await release(tier)).toBe(0);
-  git("reset", "--hard", first);
+  repository.git("reset", "--hard", "HEAD~1");
   expect(await release(tier)).toBe(0);
   expect([runsOf("short"), runsOf("long")]).toEqual([2, 3]);
 });
 
-test("a run that goes on also counts the skips of the suites that have passed before", async () => {
-  const tier = [suite("earlier"), suite("later")];
-  recordPass(suite("earlier"), currentCommit(), new Date(), ["no data", "no data"]);
-  recordPass(suite("later"), "another", new Date(), ["no helm"]);
-  expect(await release(tier)).toBe(0);
+test("CI reuses no pass, and a release takes over its passes with their skips", async () => {
+  const inCi = suite("ci", "console.log('2 skipped: no data\\n1 passed, 0 failed, 2 skipped')");
+  await runLikeCi([inCi]);
+  await runLikeCi([inCi]);
+  expect(await release([inCi, suite("later")])).toBe(0);
+  expect([runsOf("ci"), runsOf("later")]).toEqual([2, 1]);
   expect(printed).toMatch(/\.\n {2}2 skipped: no data\n1 passed, 0 failed, 2 skipped\n$/);
 });
 
-test("a suite that fails or is skipped stays owed", async () => {
-  const path = join(folder, "bin");
-  mkdirSync(path);
-  const realGit = execFileSync("sh", ["-c", "command -v git"], { encoding: "utf8" }).trim();
-  writeFileSync(join(path, "git"), `#!/bin/sh\nexec '${realGit}' "$@"\n`, { mode: 0o755 });
-  vi.stubEnv("PATH", path).stubEnv("KUBEBUILDER_ASSETS", "");
-  expect(await release([suite("fine"), { ...suite("go"), needs: ["flux"] }])).toBe(1);
-  expect(printed).toMatch(
-    /still owes at \w+: fake-release-go\n {2}1 skipped: .*lacks Go.*\n1 passed, 1 failed, 1 skipped\n$/,
-  );
-  expect(await release([suite("fine"), suite("bad", "process.exit(3)")])).toBe(1);
-  expect(printed).toMatch(/still owes at \w+: fake-release-bad\n {2}failed: fake-release-bad\n0 passed, 1 failed\n$/);
+test("a suite that fails is owed, even if it has passed with the same inputs before", async () => {
+  const flaky = suite("flaky", `if (fs.readFileSync(${JSON.stringify(at("flaky"))}).length > 1) process.exit(3)`);
+  await runLikeCi([flaky]);
+  await runLikeCi([flaky]);
+  expect(await release([suite("fine"), flaky])).toBe(1);
+  expect(printed).toMatch(/incomplete\.\n {2}failed: fake-release-flaky\n1 passed, 1 failed\n$/);
 });
 
-test.for(["README.md", "new/untracked.ts"])("a tree with an uncommitted %s is refused", async (path) => {
-  write(path);
+test("with a context, the suites that need the testbed's node are listed, and the tier is incomplete", async () => {
+  vi.stubEnv("SLIPWAY_PODS_CONTEXT", "kind-kind");
+  const tier = [suite("fine"), suite("node", "", { needs: ["own-node"] })];
+  expect(await release(tier)).toBe(1);
+  expect(printed).toMatch(
+    /own node, .*: fake-release-node\n {2}The release tier is incomplete\.\n1 passed, 1 failed\n$/,
+  );
+  expect(await runLikeCi(tier.slice(1))).toMatchObject([{ verdict: "skipped" }]);
+  expect(await release(tier)).toBe(1);
+  expect([runsOf("fine"), runsOf("node")]).toEqual([1, 0]);
+});
+
+test.for(["docs/page.md", "new/untracked.ts"])("a tree with an uncommitted %s is refused", async (path) => {
+  repository.append(path);
   await expect(release([suite("any")])).rejects.toThrow("git stash --include-untracked");
   expect(runsOf("any")).toBe(0);
 });
 
-test("a pass does not count if the tree has changed meanwhile", async () => {
-  expect(await release([suite("edit", `fs.writeFileSync(${at("tree/new.ts")}, "")`)])).toBe(1);
+test("a pass does not count if its files have changed meanwhile", async () => {
+  expect(await release([suite("edit", `fs.writeFileSync(${JSON.stringify(at("tree/new.ts"))}, "")`)])).toBe(1);
   expect(printed).toContain("not recorded");
 });
 
-test("a long suite is named if its packages or its files have changed since its pass, or else since the release", () => {
-  const files = ["scripts/suites/release.test.ts"];
-  const long = (name: string, ...packages: string[]): Suite => ({ name, tier: "long", minutes: 1, packages });
-  const [passed, dirty, elsewhere] = [long("passed", "a"), long("dirty", "a"), long("elsewhere", "a")];
-  const suites = [passed, dirty, elsewhere, long("never", "b", "a"), { ...long("other", "b"), files }];
-  const released = currentCommit();
-  const names = (since = released) => findChanged(suites, since).map(({ name }) => name);
-  commit("packages/a/src/index.test.ts");
-  commit("packages/ab/src/index.ts");
-  expect(names()).toEqual([]);
-
-  const changed = commit("packages/a/src/index.ts");
-  recordPass(passed, changed, new Date());
-  recordPass(dirty, `${changed}+123456`, new Date());
-  recordPass(elsewhere, "0123abcd", new Date());
-  expect(names()).toEqual(["dirty", "elsewhere", "never"]);
-  expect(names("0123abcd")).toEqual(["dirty", "elsewhere", "never", "other"]);
-  commit(files[0] ?? "");
-  expect(names()).toContain("other");
-  commit("packages/a/package.json");
-  expect(names()).toContain("passed");
+test("a run without a clone passes, and says that it keeps no record", async () => {
+  vi.stubEnv("GIT_DIR", at("nowhere"));
+  expect(await runLikeCi([suite("any")])).toMatchObject([{ verdict: "passed" }]);
+  expect(printed).toContain("Passes are not recorded");
 });
 
-test("the commit decides the seed, which is positive and far below 2^31", () => {
-  expect(["00000000", "058bfac0", "058bfac0+123456", "ffffffff"].map(seedOf)).toEqual([
-    1,
-    93_059_777,
-    93_059_777,
-    2 ** 30,
+test("a file passes beside one that fails, and both share the time of their part", () => {
+  const row: Suite = { name: "files", tier: "ci" };
+  const checks = ["a", "b", "c"].map((name) => ({ suite: row, name, files: [name] }));
+  const resultOf = (...passes: boolean[]) =>
+    ({
+      ...{ part: { suite: row, checks }, verdict: "failed", minutes: 1 },
+      files: passes.map((hasPassed, index) => ({ file: "ab"[index], hasPassed, ms: 10_000, skips: [] })),
+    }) as unknown as Result;
+  expect(findPassed(resultOf(false, true))).toMatchObject([{ check: { name: "b" }, seconds: expect.closeTo(30) }]);
+  expect(findPassed(resultOf(true, true))).toEqual([]);
+});
+
+test("the oldest pass comes first, and a damaged record is no pass", () => {
+  const [recent, old, damaged] = [suite("recent"), suite("old"), suite("damaged")];
+  const checks = [recent, old, damaged].flatMap(checksOf);
+  const inputs = repository.readInputs();
+  recordPasses(recent, [passOf(recent.name, { time: "2026-02-01T00:00:00Z" })]);
+  recordPasses(old, [passOf(old.name, {})]);
+  appendFileSync(at(`slipway/passes/${damaged.name}.jsonl`), '\n{"version":1,"check');
+  expect(describeOwed(byOldestPass(findOwed(checks, inputs).owed))).toEqual([
+    "fake-release-damaged (1 min) has not passed here",
+    "fake-release-old (1 min) last passed on 2026-01-01 at aaa",
+    "fake-release-recent (1 min) last passed on 2026-02-01 at aaa",
   ]);
+  recordPasses(damaged, [passOf(damaged.name, {})]);
+  expect(readPasses(damaged)).toHaveLength(1);
 });
 
-test("the release tier plays the same histories at every commit, and the long tier fresh ones", () => {
-  const seedsOf = (tier: Suite["tier"]) =>
-    table
-      .filter((each) => each.tier === tier && /histories|simulation/.test(each.name))
-      .map(({ env }) => (typeof env === "function" ? env() : env)?.SLIPWAY_SEED);
-  const explored = seedsOf("long");
-  commit("README.md");
-  expect(seedsOf("release")).toEqual(["1", "101", "201", "1"]);
-  expect(explored).not.toEqual([]);
-  expect(seedsOf("long").filter((seed) => explored.includes(seed))).toEqual([]);
+test("the times are renewed from the latest passes, and an estimate stays until all is measured", () => {
+  const [first, second] = ["scripts/suites/inputs.test.ts", "scripts/suites/release.test.ts"];
+  const files: Suite = { name: "files", tier: "ci", files: [first, second] };
+  const cases: Suite = { name: "cases", tier: "long", cases: () => ["1"] };
+  const old = { files: { "*": 5, "gone.test.ts": 7 }, gone: { "*": 1 } };
+  recordPasses(files, [passOf(first, { seconds: 9 }), passOf(first, { seconds: 1.26 })]);
+  recordPasses(cases, [passOf("7", { seconds: 2 }), passOf("8", { seconds: 4 })]);
+  expect(renewTimes([files, cases], old)).toEqual({ files: { [first]: 1.3, "*": 5 }, cases: { "*": 3 } });
+  recordPasses(files, [passOf(second, { seconds: 3 })]);
+  expect(renewTimes([files], old)).toEqual({ files: { [first]: 1.3, [second]: 3 } });
 });

@@ -7,9 +7,11 @@ import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { TestContext } from "vitest";
 
-const folder = resolve(
-  process.env.SLIPWAY_TEST_DATA || fileURLToPath(new URL("../../../shared/data", import.meta.url)),
-);
+export function testDataFolder(): string {
+  return resolve(process.env.SLIPWAY_TEST_DATA || fileURLToPath(new URL("../../../shared/data", import.meta.url)));
+}
+
+const folder = testDataFolder();
 
 /** The place of a file or folder of the test data; `undefined` if it is not there. */
 export function locateTestData(path: string): string | undefined {
