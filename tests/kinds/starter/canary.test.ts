@@ -66,7 +66,7 @@ test.for([
   cpSync(join(starter, "kinds"), join(folder.path, "kinds"), { recursive: true });
   const source = readFileSync(join(starter, "kinds/web-app.ts"), "utf8");
   const module = folder.write("kinds/web-app.ts", source.replace("periodSeconds: 3", "periodSeconds: 4"));
-  const server = await serve((request) => cluster.server.handle(request));
+  await using server = await serve((request) => cluster.server.handle(request));
   const { host, stdout, stderr } = streams(folder.path);
   const flags = ["--strict", "--set=kinds", "--adopt", "--force-conflicts", `--kubeconfig=${server.kubeconfig}`];
   expect(await main(["plan", module, ...flags], host), stdout() + stderr()).toBe(0);

@@ -90,7 +90,8 @@ function firstOrder(definitions: readonly KubernetesObject[], { hasExample, modu
       .filter(
         (path) => /^\w[\w.-]*\.ya?ml$/.test(basename(path)) && statSync(path, { throwIfNoEntry: false })?.isFile(),
       )
-      .map((path) => ({ path, lines: readFileSync(path, "utf8").split(/\r?\n/) }));
+      .map((path) => ({ path, lines: readFileSync(path, "utf8").split(/\r?\n/) }))
+      .toSorted((a, b) => a.lines.length - b.lines.length); // the shortest is the simplest to begin with
     const [file] = kinds.flatMap((kind) => files.find(({ lines }) => lines.includes(`kind: ${kind}`))?.path ?? []);
     return file === undefined ? [] : [`kubectl apply -f ${shortPath(file, cwd)}`];
   } catch {
