@@ -51,6 +51,7 @@ const embeddedAcceptance = ["tests/kinds/controller/acceptance.slow.ts"];
 const deletions = cluster("protection", "unseen-deletion");
 const launch = [...cluster("hooks", "sets"), "tests/compat/data-etcd.cluster.ts"];
 const clusters = ["tests/cli/clusters.slow.ts"];
+const remedies = { files: ["tests/cli/remedies.slow.ts"], needs: ["clients"], waits: true } as const;
 const histories = { files: ["tests/kinds/simulation/histories.test.ts"], tag: "drawn" } as const;
 const linkedHistories = ["tests/kinds/release/linked/histories.test.ts"];
 const dropIn = { env: inFull, needs: ["build", "cdk8s-peers"] } as const;
@@ -76,7 +77,7 @@ const ci: readonly Row[] = [
   { name: "acceptance", files: embeddedAcceptance, waits: true },
   { name: "charts", files: charts, ...built },
   { name: "gallery", files: ["tests/gallery/*.slow.ts"], needs: ["clients"] },
-  { name: "remedies", files: ["tests/cli/remedies.slow.ts"], needs: ["clients"], waits: true },
+  { name: "remedies-sample", ...remedies, tag: "ci" },
   { name: "clusters-sample", files: clusters, tag: "ci", ...built, waits: true },
   { name: "stored-data", files: storedData },
   { name: "first-minutes", files: start("first-minutes"), needs: ["build"] },
@@ -113,6 +114,7 @@ const release: readonly Row[] = [
   { name: "histories", ...histories, cases: () => seedsFrom(1, 300) },
   { name: "linked-histories", files: linkedHistories, cases: () => seedsFrom(1, 100) },
   { name: "scheduler", files: ["tests/kinds/scheduler/histories.test.ts"], env: inFull },
+  { name: "remedies", ...remedies },
   { name: "cluster-releases", files: clusters, tag: "release", ...built },
   { name: "install", files: start("install"), tag: "release", env: inFull, ...packed },
   { name: "drop-in", files: ["tests/drop-in/*.e2e.ts", "!tests/drop-in/{project,managers}.e2e.ts"], ...dropIn },

@@ -376,7 +376,24 @@ const rows = (Object.keys(remedyTable) as RemedyName[]).flatMap((name) =>
   scenes[name].map((scene, index) => [name, index + 1, scene] as const),
 );
 
-test.concurrent.for(rows)("%s gets through as it is printed: scene %i", async ([name, , scene]) => {
+/** CI follows these, and only the first of KeepClaim's many scenes. */
+const sample: readonly RemedyName[] = [
+  "AdoptChild",
+  "Adopt",
+  "TakeFields",
+  "LeaveFields",
+  "KeepClaim",
+  "AllowDataPath",
+  "RetryHook",
+  "Resume",
+];
+
+for (const [name, number, scene] of rows) {
+  const tags = sample.includes(name) && (number === 1 || name !== "KeepClaim") ? ["ci"] : [];
+  test.concurrent(`${name} gets through as it is printed: scene ${number}`, { tags }, () => follow(name, scene));
+}
+
+async function follow(name: RemedyName, scene: Scene): Promise<void> {
   const stage = await openStage();
   const printed = await scene.provoke(stage);
   const { texts, remedies } = splitRemedies(printed);
@@ -397,4 +414,4 @@ test.concurrent.for(rows)("%s gets through as it is printed: scene %i", async ([
   );
   await stage.follow(needed, scene.repeats === true);
   await scene.through(stage);
-});
+}
