@@ -9,8 +9,8 @@ import { order, orderAll, place, rest } from "./written-history.ts";
 interface Fault extends SourceEdit {
   readonly name: string;
   readonly breaks: string;
-  /** Removes a second guard, which would cover the mistake. */
-  readonly also?: SourceEdit;
+  /** Removes further guards, each of which would cover the mistake. */
+  readonly also?: readonly SourceEdit[];
   /** It breaks that invariant with the mistake, and none without. */
   readonly history: History;
 }
@@ -34,11 +34,12 @@ const overlooksEarlierWaves: SourceEdit = {
   becomes: "return undefined;",
 };
 
-const overlooksProofs: SourceEdit = {
+/** Beside its size, a turn is limited by the trees that have passed with each kind, and by the changes that none has tried. */
+const overlooksProofs: readonly SourceEdit[] = ["room.get(kind) === 0", "trying.has(change)"].map((text) => ({
   file: "kinds/src/release/decide/waves.ts",
-  text: "room.get(kind) === 0",
+  text,
   becomes: "false",
-};
+}));
 
 const deletesFirstWave: History = {
   timing: 1,
@@ -94,7 +95,7 @@ const faults: readonly Fault[] = [
     file: "kinds/src/release/decide/standing.ts",
     text: "wave.filter(wasWorking) : wave;",
     becomes: "wave.filter(wasWorking) : [];",
-    also: overlooksEarlierWaves,
+    also: [overlooksEarlierWaves],
     breaks: "a bad revision has one instance down at a time",
     history: { timing: 1, steps: [...orderAll("east/a", "east/b"), ["publish", { release: 1, flaw: "crashes" }, 0]] },
   },
@@ -103,7 +104,7 @@ const faults: readonly Fault[] = [
     file: "kinds/src/release/decide/standing.ts",
     text: "wave.filter(wasWorking) : wave;",
     becomes: "wave.filter(wasWorking) : wave.filter(({ instance }) => !instance.stall);",
-    also: overlooksEarlierWaves,
+    also: [overlooksEarlierWaves],
     breaks: "no wave begins after a stall",
     history: {
       timing: 1,
@@ -177,11 +178,13 @@ const faults: readonly Fault[] = [
     file: "kinds/src/release/decide/arrival.ts",
     text: "return isOpen &&",
     becomes: "return false &&",
-    also: {
-      file: "kinds/src/controller/releases/release-runner.ts",
-      text: "&& isEarly(kind, all)",
-      becomes: "&& false",
-    },
+    also: [
+      {
+        file: "kinds/src/controller/releases/release-runner.ts",
+        text: "&& isEarly(kind, all)",
+        becomes: "&& false",
+      },
+    ],
     breaks: "inner instances go first",
     history: {
       timing: 1,
@@ -457,13 +460,13 @@ describe("the simulation finds a planted fault:", () => {
   });
 
   test.for(faults)("$name", async (fault) => {
-    const faulty = await loadSimulation(fault, ...(fault.also ? [fault.also] : []));
+    const faulty = await loadSimulation(fault, ...(fault.also ?? []));
     expect((await faulty.play(fault.history)).violation?.invariant).toBe(fault.breaks);
     expect((await sound.play(fault.history)).violation?.message).toBeUndefined();
   });
 
   test("and shrinks its history to the steps that it needs", async () => {
-    const faulty = await loadSimulation(overlooksProofs, {
+    const faulty = await loadSimulation(...overlooksProofs, {
       file: "kinds/src/release/decide/waves.ts",
       text: "maxWave), 1)",
       becomes: "maxWave), 2)",
