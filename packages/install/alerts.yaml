@@ -16,7 +16,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "A release has broken {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.name }} of {{ $labels.definition }}."
+          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.name }} of {{ $labels.definition }} has failed since a release has moved it."
           description: "Run: slipway kinds status {{ $labels.definition }}"
       - alert: SlipwayApprovalWaiting
         expr: max by (definition) (slipway_kinds_approval_waiting) == 1

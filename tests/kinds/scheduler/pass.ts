@@ -88,9 +88,7 @@ function report(
   const change = leader.revisionChange(object, found, stored);
   const hasMoved = runs(object) !== undefined && runs(object) !== found.revision;
   const noted =
-    hasMoved && change
-      ? withMoveNoted(change, runs(object) ?? "", stored.definition, { startMs: fleet.clock.nowMs, now })
-      : change;
+    hasMoved && change ? withMoveNoted(change, object, stored.definition, { startMs: fleet.clock.nowMs, now }) : change;
   const status = noted ? { ...found, revisionChange: JSON.parse(JSON.stringify(noted)) } : found;
   if (!jsonEquals(object.status, status)) fleet.storeInstance(tree, kind, { ...object, status });
 }

@@ -257,6 +257,7 @@ export async function previewKinds(
             timeoutMs: Math.max(deadlineMs - performance.now(), Math.min(timeoutMs, lastLookMs)),
             revision: preview.revision,
             publishedWith,
+            before: replaced?.items.find(({ metadata }) => metadata.name === name),
             onGate({ revision, instances, updatedInstances, rollout }) {
               const { reason, message, stage, until } = rollout?.gate ?? {};
               pending.push({ definition: name, revision, instances, updatedInstances, reason, message, stage, until });

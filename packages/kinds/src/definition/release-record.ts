@@ -48,6 +48,14 @@ export type ReleaseRecord = {
   /** The trees with a root of this kind that any release has broken, and that do not work again yet. */
   readonly harmed?: readonly HarmedTree[] | undefined;
 
+  /** The verifications that have had no result in trees that have moved. Commands wait for them. */
+  readonly unverified?: readonly MissingResult[] | undefined;
+  /** What fails in the trees that their tenants have edited since the move. Commands name them. */
+  readonly failingAfterEdit?: readonly Harm[] | undefined;
+
+  /** Where the kind has stopped the release. A stop that an earlier version has stored lacks it, and sends no further tree back. */
+  readonly stoppedAt?: StopNote | undefined;
+
   readonly turn?: Turn | undefined;
   /** The trees that have got the revision because another release had broken them. */
   readonly mends?: readonly PossibleFix[] | undefined;
@@ -82,6 +90,28 @@ export type Turn = {
   readonly sinceMs?: number | undefined;
 };
 
+/** A tree is named by the kind and the key of its root: `DEFINITION KEY`. */
+export type StopNote = {
+  /** In milliseconds since 1970. */
+  readonly timeMs: number;
+  /** The trees that return at their first failure: those of the present wave, and the one at which the release has stopped. */
+  readonly trees: readonly string[];
+  /** The trees at which the release has stopped although their tenants had edited them. */
+  readonly edited: readonly string[];
+};
+
+/** `kind` and `key` are those of the instance that has the verification. */
+export type MissingResult = Required<Harm> & {
+  readonly verification: string;
+  /** The key of the tree's root. */
+  readonly tree: string;
+  /** The revisions that the tree ran, and when the verification last had a result with them, or 0. */
+  readonly revisions: string;
+  readonly lastMs: number;
+  /** Whether the release still repeats the run. */
+  readonly isRepeated: boolean;
+};
+
 type PossibleFix = {
   /** The uid and the generation of the tree's root. */
   readonly root: string;
@@ -100,6 +130,8 @@ export type TreeReturn = {
   readonly sinceMs: number;
   /** Whether the tree has ever returned. It then has to pass before any other moves. */
   readonly hasReturned?: boolean | undefined;
+  /** When its last return began, in milliseconds since 1970. */
+  readonly returnedMs?: number | undefined;
   /** What had failed. The instances no longer say so once they have returned. */
   readonly harm: Harm;
   /** The revisions that the release had at that time. */
@@ -125,6 +157,8 @@ export type Hindrance = {
   readonly why: string;
   /** When to judge again, in milliseconds since 1970. @default never, because the traces of a migration may vanish */
   readonly untilMs?: number | undefined;
+  /** If the hindrance is in the spec: the uid and the generation of the tree's root. It is judged again after an edit. */
+  readonly specId?: string | undefined;
 };
 
 export type HarmedTree = {

@@ -62,7 +62,7 @@ export async function reportInstance(
   const from = textAt(instance, "status", "revision");
   const hasMoved = !["", found.revision].includes(from);
   const revisionChange =
-    hasMoved && change ? withMoveNoted(change, from, definition, { startMs: pass.startMs, now }) : change;
+    hasMoved && change ? withMoveNoted(change, instance, definition, { startMs: pass.startMs, now }) : change;
   const status = { ...found, ...(revisionChange && { revisionChange }) };
   // The record is written first, so that a backup has it. A restored one is needed until the instance has been ready.
   const restored = restoredRecordOf(instance);

@@ -67,7 +67,8 @@ export async function approveKind(
       kind: each.spec.kind,
       revision,
       stage: stages.get(each),
-      follow: (timeoutMs) => followRollout(each, { ...options, timeoutMs, revision, answered }),
+      follow: (timeoutMs) =>
+        followRollout(each, { ...options, timeoutMs, revision, answered, before: each, skipsResults: now }),
     };
   });
 }

@@ -4,7 +4,7 @@ import { instanceLabel, parseInstanceKey } from "../definition/names.ts";
 import type { Harm } from "../definition/release-record.ts";
 import { isOfVerification } from "../record/hook-run.ts";
 import { instanceIdOf } from "../record/parent.ts";
-import { resultAfterMove, verificationsIn } from "../release/decide/verification-results.ts";
+import { lastResultSinceMove, verificationsIn } from "../release/decide/verification-results.ts";
 import { isUnproven } from "../release/stored/revisions.ts";
 import { findRelease } from "./find-definition.ts";
 import { readMembers } from "./read-linked.ts";
@@ -30,16 +30,12 @@ export async function readFailedVerifications(
       kind.definition === definition && (revision === kind.latest || isUnproven(revision, kind)),
   );
   const trees = new Set(moved.map(({ tree }) => tree));
-  return [...trees]
-    .flatMap(verificationsIn)
-    .filter(resultAfterMove)
-    .flatMap(({ member, name, before, after }) => {
-      const { group, version, kind } = member.kind.definition.spec;
-      const instance = { group, version, kind, ...parseInstanceKey(member.instance.key) };
-      return after?.failure === undefined
-        ? []
-        : { instance, name, message: after.failure, hadFailedBefore: before?.failure !== undefined };
-    });
+  return [...trees].flatMap(verificationsIn).flatMap((verification) => {
+    const [{ member, name, before }, message] = [verification, lastResultSinceMove(verification)?.failure];
+    const { group, version, kind } = member.kind.definition.spec;
+    const instance = { group, version, kind, ...parseInstanceKey(member.instance.key) };
+    return message === undefined ? [] : { instance, name, message, hadFailedBefore: before?.failure !== undefined };
+  });
 }
 
 /** The Jobs of an instance's verifications that have failed, whichever revision has made them. */

@@ -1,4 +1,4 @@
-import { conditionOf, jsonEquals, SlipwayError, textAt } from "@slipway/objects";
+import { conditionOf, jsonEquals, type KubernetesObject, SlipwayError, textAt } from "@slipway/objects";
 import { pause } from "@slipway/objects/cluster";
 import { remedy } from "@slipway/objects/facts";
 import {
@@ -9,12 +9,14 @@ import {
 } from "../definition/definition-status.ts";
 import type { KindDefinition } from "../definition/kind-definition.ts";
 import { parseInstanceKey } from "../definition/names.ts";
+import type { MissingResult } from "../definition/release-record.ts";
 import { conditionRegressionOf } from "../record/failing-conditions.ts";
 import { stateOf } from "../release/stored/report.ts";
 import { lastCompletedRevision } from "../release/stored/revisions.ts";
 import { commandArgumentsOf } from "../release/view/words.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { watchDefinition, whenDefinitionsSeen } from "./definitions.ts";
+import { describeFailureAfterEdit, describeMissingResults, endOfWaitFor } from "./end-of-wait.ts";
 
 interface FollowOptions extends WaitOptions {
   readonly hasFollowedOuter?: boolean | undefined;
@@ -26,12 +28,17 @@ interface FollowOptions extends WaitOptions {
   readonly publishedWith?: readonly string[] | undefined;
   /** A gate that the user has just opened by a write to another definition. */
   readonly answered?: RolloutGate | undefined;
+  /** The definition as it was stored before the command. @default there was none */
+  readonly before?: KubernetesObject | undefined;
+  /** Whether the user has chosen to do without the results of verifications that cannot run. @default false */
+  readonly skipsResults?: boolean | undefined;
   /** Called if the wait ends at a gate, such as an approval or a closed window. */
   readonly onGate?: ((status: DefinitionStatus) => void) | undefined;
 }
 
 /**
  * Reports each wave of a definition's rollout until it ends or rests at a gate. Returns why it has failed, if it has.
+ * It has also failed if an instance has moved, and a verification has no result there by the end.
  *
  * @param completed the definitions whose rollouts have just been completed or resumed. A report that still waits for one is obsolete.
  */
@@ -43,6 +50,8 @@ export async function followRollout(
   const { client, onProgress } = options;
   let [step, last] = ["", "the controller has not reported on it yet"];
   let wave: readonly string[] = [];
+  let missing: readonly MissingResult[] = [];
+  let saidMissing = "";
   let [unchecked, target] = [0, spec.kind];
   const deadlineMs = options.now().getTime() + options.timeoutMs;
   const decide = (definition: KindDefinition | undefined): { readonly failure?: string } | undefined => {
@@ -80,7 +89,10 @@ export async function followRollout(
       last = message;
       return undefined;
     }
-    if (state === "stalled") return { failure: `${reason}: ${message}` };
+    const end = endOfWaitFor(definition, options.before);
+    missing = options.skipsResults ? [] : end.missing;
+    if (state === "stalled")
+      return { failure: [`${reason}:`, describeMissingResults(missing), message].filter(Boolean).join(" ") };
     last = message;
     const { rollout } = status;
     wave = rollout?.down ?? rollout?.wave ?? [];
@@ -90,8 +102,21 @@ export async function followRollout(
       onProgress(`${spec.kind}: this command will time out before then. Give it a longer --timeout, or --no-wait.`);
     step = next;
     target = commandArgumentsOf(spec.kind, rollout);
-    if (state === "ready" && rollout?.gate !== undefined) options.onGate?.(status);
-    return state === "ready" || reason === "Deleting" ? {} : undefined;
+    if (state !== "ready") return reason === "Deleting" ? {} : undefined;
+    if (missing.length > 0 && end.awaitsResult) {
+      const trees = missing.map(({ tree }) => tree).join();
+      if (trees !== saidMissing)
+        onProgress(`${spec.kind}: ${describeMissingResults(missing)} This command waits for it.`);
+      saidMissing = trees;
+      return undefined;
+    }
+    for (const each of end.failingAfterEdit) onProgress(`${spec.kind}: ${describeFailureAfterEdit(each)}`);
+    if (missing.length > 0) {
+      const advice = `To go back: ${remedy("Undo", target)}`;
+      return { failure: `${describeMissingResults(missing)} The release has gone on without that. ${advice}` };
+    }
+    if (rollout?.gate !== undefined) options.onGate?.(status);
+    return {};
   };
   try {
     const ended = await whileControllerRuns(options, async (signal) => {
@@ -103,7 +128,8 @@ export async function followRollout(
       await whenDefinitionsSeen(options.publishedWith ?? [], client, signal);
       return watchDefinition(metadata.name ?? "", client, signal, decide);
     });
-    return ended === undefined ? `timed out: ${last}. The release goes on without this command.` : ended.failure;
+    if (ended !== undefined) return ended.failure;
+    return `timed out: ${last}. The release goes on without this command. ${describeMissingResults(missing)}`.trimEnd();
   } catch (error) {
     // A kind that was not seen to move may be unchanged, and an undo would then withdraw good code.
     if (options.signal.aborted && step !== "") {

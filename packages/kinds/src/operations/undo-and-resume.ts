@@ -200,7 +200,7 @@ export async function resumeKind(
     name: nameOfDefinition(each),
     kind: each.spec.kind,
     revision: revisionNameOf(each),
-    follow: (timeoutMs) => followRollout(each, { ...options, timeoutMs, revision: revisionNameOf(each) }),
+    follow: (timeoutMs) => followRollout(each, { ...options, timeoutMs, revision: revisionNameOf(each), before: each }),
   }));
 }
 

@@ -31,10 +31,21 @@ export interface RevisionChange extends JsonObject {
   readonly replicasPath?: string | undefined;
   /** A hash of the rest of the spec, which tells scaling from an edit. */
   readonly specHash?: string | undefined;
-  /** When the change began, in milliseconds since 1970, and whether it led away from the stable revision. */
-  readonly move?: { readonly atMs: number; readonly leftStable: boolean } | undefined;
+  readonly move?: MoveNote | undefined;
   readonly tree?: TreeNote | undefined;
 }
+
+/** How the change began. An edit leaves this as it is. */
+type MoveNote = {
+  /** In milliseconds since 1970. */
+  readonly atMs: number;
+  /** Whether it led away from the stable revision. */
+  readonly leftStable: boolean;
+  /** Whether the instance was not ready, for a reason of its own. */
+  readonly wasDown?: boolean | undefined;
+  /** The uid and the generation that the instance had. */
+  readonly specId?: string | undefined;
+};
 
 /** What an instance that nests others, or is nested, knows about its tree. An edit leaves it as it is. */
 export interface TreeNote extends JsonObject {

@@ -5,7 +5,7 @@
 import { type KubernetesObject, objectsAt } from "@slipway/objects";
 import { hashOf } from "../definition/hash.ts";
 
-/** The state of the tree that a run is about. */
+/** The state of the tree when a run began. Its result belongs to that state, and no backup keeps it. */
 export type VerifiedTreeState = {
   /** The revisions that the tree runs, sorted and separated by commas. */
   readonly revisions: string;
@@ -15,10 +15,13 @@ export type VerifiedTreeState = {
   readonly target?: readonly string[] | undefined;
   /** After a move: whether a tenant has edited the tree since. */
   readonly isEdited?: boolean | undefined;
+  /** After a stop: whether the run repeats one that has failed. */
+  readonly isRepeat?: boolean | undefined;
 };
 
 export interface VerificationRequest {
-  readonly when: "before" | "after";
+  /** Before a move, after it, or `again` once the release has stopped. */
+  readonly when: "before" | "after" | "again";
   readonly subject: VerifiedTreeState;
   /** The verifications to run. Those that the instance's revision lacks run in the form of the latest one. */
   readonly names: readonly string[];
@@ -58,6 +61,8 @@ export type Verification = {
   readonly form?: string | undefined;
   readonly before?: VerificationResult | undefined;
   readonly after?: VerificationResult | undefined;
+  /** The result after a stop. It is kept apart, because an outage may be its cause, and must not break every tree that has moved. */
+  readonly again?: VerificationResult | undefined;
   /** Whether a run that no release has asked for has passed since those results. */
   readonly hasPassedByHand?: boolean | undefined;
   readonly postponed?: Postponement | undefined;
@@ -77,11 +82,12 @@ export function verificationResultFor(
   if (result?.revisions !== subject.revisions || result.endMs < sinceMs) return undefined;
   if (when === "before") return idOfTreeState(result) === idOfTreeState(subject) ? result : undefined;
   // An edit takes back neither a pass nor a failure of the revision, but it may fix an earlier edit.
-  return result.failure !== undefined && result.isEdited && result.spec !== subject.spec ? undefined : result;
+  const mayBeFixed = (result.isEdited || when === "again") && result.spec !== subject.spec;
+  return result.failure !== undefined && mayBeFixed ? undefined : result;
 }
 
-export function idOfTreeState({ revisions, spec, target = [] }: VerifiedTreeState): string {
-  return hashOf(revisions, spec, ...target).slice(0, 10);
+export function idOfTreeState({ revisions, spec, target = [], isRepeat }: VerifiedTreeState): string {
+  return hashOf(revisions, spec, ...target, ...(isRepeat ? ["repeat"] : [])).slice(0, 10);
 }
 
 /** The names that a request has yet to run. */
@@ -97,7 +103,7 @@ export function unansweredVerifications(
 
 /**
  * Adds a result to a verification. Another release may still count on the result after the last move, so a run before
- * the next voids only an outdated one.
+ * the next voids only an outdated one. A pass after a stop shows that an earlier failure was not the revision's.
  */
 export function withVerificationResult(
   verification: Verification,
@@ -106,6 +112,10 @@ export function withVerificationResult(
 ): Verification {
   const { name, form, before, after } = verification;
   if (when === "after") return { name, form, before, after: result };
+  if (when === "again") {
+    const takesBack = result.failure === undefined && after?.failure !== undefined;
+    return { name, form, before, after: takesBack ? result : after, again: result };
+  }
   const stands = after?.revisions === result.revisions && (after.failure === undefined || result.failure !== undefined);
   return { name, form, before: result, after: stands ? after : undefined };
 }

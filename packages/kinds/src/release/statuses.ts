@@ -4,6 +4,7 @@ import { definitionStatusOf, type RolloutStatus } from "../definition/definition
 import type { ReconcileOutcome } from "../definition/outcome.ts";
 import { harmedTreesOf } from "./decide/harm.ts";
 import { nextReleaseState } from "./decide/next-state.ts";
+import { openQuestionsOf } from "./decide/open-questions.ts";
 import { returnLookMs } from "./decide/recovery.ts";
 import type { ScheduledRelease } from "./decide/schedule.ts";
 import { returnsOnFailure } from "./decide/settings.ts";
@@ -44,7 +45,7 @@ export function statusWritesOf(all: readonly ScheduledRelease[]): readonly KindS
         return {
           kind,
           scheduled,
-          status: { ...formatReleaseState({ ...state, harmed }), ...report },
+          status: { ...formatReleaseState({ ...state, harmed, ...openQuestionsOf(kind, scheduled) }), ...report },
           outcome,
           isStable,
           delayMs: delayMs < Infinity ? delayMs : undefined,
@@ -69,7 +70,7 @@ function placeOf({ kind, status, scheduled: { step } }: KindStatusWrite): number
 }
 
 /** Nothing is written when the minute of a failing pod or the `minReadySeconds` of a return end, so the scheduler has to look. */
-function delayForReturns({ returns, unrendered, release }: ScheduledRelease): number {
+function delayForReturns({ returns, unrendered, recheck, release }: ScheduledRelease): number {
   const entries = [...returns.values()];
   if (unrendered.length > 0 || entries.some(({ state }) => state === "returning")) return returnLookMs;
   const isInDoubt = entries.some(({ state, hindrance }) => state === "unrecovered" || hindrance?.untilMs);
@@ -79,5 +80,5 @@ function delayForReturns({ returns, unrendered, release }: ScheduledRelease): nu
   const awaitsRun = release.kinds.some(({ state }) =>
     state.harmed?.some(({ verifications }) => verifications.length > 0),
   );
-  return isInDoubt || isFailing || awaitsRun ? 5 * returnLookMs : Infinity;
+  return isInDoubt || isFailing || awaitsRun || recheck?.isPending ? 5 * returnLookMs : Infinity;
 }

@@ -57,6 +57,13 @@ export class SpecResolver {
     return jsonEquals(spec, stored) ? stored : objectAt(sortMembers(spec));
   }
 
+  /** The fields that code for the schema `known` would ignore, and that a stored spec sets to other than their defaults. */
+  fieldsUnknownTo(known: JsonObject, stored: JsonObject): readonly string[] {
+    const spec = this.resolve(stored, known);
+    const understood = pruneSpec(spec, known);
+    return differingFields(spec, understood, this.resolve(understood, known), "spec");
+  }
+
   /** The former names that decide a value. One that holds the default was most likely written by the server. */
   formerNamesInUse(stored: JsonObject): readonly Rename[] {
     const { schema, renamed, storedDefaults } = this.names;
@@ -127,6 +134,20 @@ function structuralOf(schema: JsonObject): StructuralSchema | undefined {
 export function pruneSpec(spec: JsonObject, schema: JsonObject): JsonObject {
   const structural = structuralOf(schema);
   return structural === undefined ? spec : objectAt(prune(spec, structural, { path: "spec" }).value);
+}
+
+/** The fields of `value` that `kept` lacks, and whose values are not those in `defaulted`. */
+function differingFields(value: unknown, kept: unknown, defaulted: unknown, path: string): readonly string[] {
+  if (typeof value !== "object" || value === null) return [];
+  const at = (parent: unknown, name: string): JsonValue | undefined =>
+    typeof parent === "object" && parent !== null && Object.hasOwn(parent, name)
+      ? Reflect.get(parent, name)
+      : undefined;
+  return Object.entries(value).flatMap(([name, member]) => {
+    const field = Array.isArray(value) ? `${path}[${name}]` : `${path}.${name}`;
+    if (at(kept, name) !== undefined) return differingFields(member, at(kept, name), at(defaulted, name), field);
+    return jsonEquals(member, at(defaulted, name)) ? [] : field;
+  });
 }
 
 function withDefaults(spec: JsonObject, schema: JsonObject): JsonObject {

@@ -23,6 +23,7 @@ import { describeRejectedRevision } from "../../release/view/describe-rejection.
 import { describeDueTimes } from "../../release/view/forecast.ts";
 import { RevisionArrivals } from "./arrivals.ts";
 import { AwaitedInstances } from "./awaited-instances.ts";
+import { judgeEdit } from "./judge-edit.ts";
 import { judgeWayBack } from "./judge-way-back.ts";
 import type { KindRolloutTracker } from "./kind-rollouts.ts";
 import type { NamespaceCache } from "./namespace-cache.ts";
@@ -187,7 +188,10 @@ async function judgeWaysBack(
   const linked = [...participants.values()].map(({ rollouts }) => rollouts.controller);
   const found = new Map<string, WayBack>();
   for (const { unrendered, release } of all)
-    for (const tree of unrendered) found.set(idOfTree(tree), await judgeWayBack(tree, linked, release.snapshot.nowMs));
+    for (const tree of unrendered) {
+      const rendered = await judgeWayBack(tree, linked, release.snapshot.nowMs);
+      found.set(idOfTree(tree), await judgeEdit(tree, linked, rendered));
+    }
   return found;
 }
 

@@ -16,13 +16,13 @@ export class RevisionSpecs {
 
   /** An instance's spec as a revision expects it, or a text that says why that revision's code cannot be loaded. */
   async specOf(instance: KubernetesObject, revision: Revision, crd: KubernetesObject): Promise<JsonObject | string> {
-    const known = await this.#schemaOf(revision);
+    const known = await this.schemaOf(revision);
     if (typeof known === "string") return known;
     return specResolverOf(crd).resolve(objectAt(instance, "spec"), known);
   }
 
   /** Asks a revision's code for the schema of its spec, which is stored nowhere else. */
-  async #schemaOf({ name, code }: Revision): Promise<JsonObject | string | undefined> {
+  async schemaOf({ name, code }: Revision): Promise<JsonObject | string | undefined> {
     const reading =
       this.#schemas.get(name) ??
       Promise.resolve(this.#renderer.specSchema?.(name, code)).then((found) =>

@@ -68,7 +68,7 @@ export class ControllerMetrics {
     });
     new Gauge({
       name: "slipway_kinds_instance_harmed",
-      help: "1 for an instance that a release has broken, until it works again.",
+      help: "1 for an instance that a release has broken, or that fails a verification after a stop, until it works again.",
       labelNames: ["definition", "namespace", "name"],
       registers,
       collect() {

@@ -22,6 +22,18 @@ export function lastChangeOf({ instance: { change }, ancestors }: Member): Revis
   return change.state === "Edited" ? { ...change, state: state === "Recovering" ? "Changed" : state } : change;
 }
 
+/** Whether a tenant has edited the member's tree after that was ready with the member's revision. */
+export function isEdited(member: Member): boolean {
+  return lastChangeOf(member)?.state === "Edited";
+}
+
+/** Unlike {@link isEdited}, this also counts scaling, and an edit while the tree was not ready. */
+export function hasNewSpecSinceMove(member: Member): boolean {
+  const { change } = member.instance;
+  const specId = change?.tree?.root ?? change?.move?.specId;
+  return specId === undefined ? isEdited(member) : specId !== (member.ancestors.at(-1) ?? member).instance.specId;
+}
+
 /** Whether the latest revision has changed the member's children, or may do so. */
 export function isAffected({ kind, instance: { key, revision, change } }: Member): boolean {
   const mayChange = !kind.unaffected?.has(key);

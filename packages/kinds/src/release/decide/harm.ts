@@ -6,12 +6,16 @@ import type { Kind } from "../stored/kind.ts";
 import { isKindStopped } from "../stored/kind.ts";
 import { isUnproven } from "../stored/revisions.ts";
 import { findBlamedMember, isSettling, mustBeReadyAfter } from "./blame.ts";
+import type { Recheck } from "./recheck.ts";
 import { hasGivenUp, runsStable } from "./recovery.ts";
 import type { Release, SchedulerSnapshot } from "./release.ts";
 import type { Step } from "./step-types.ts";
+import { editedMemberIn, namesTree, stopNoteOf } from "./stop-note.ts";
 import { isDown, type Member, rootCausesIn, type Tree } from "./trees.ts";
 import {
+  failuresAfterStopIn,
   hasFailedLastRun,
+  lastResultSinceMove,
   type MemberVerification,
   regressionsOf,
   verificationNamed,
@@ -21,6 +25,7 @@ import {
 interface ReleaseStep {
   readonly release: Release;
   readonly step: Step;
+  readonly recheck?: Recheck | undefined;
 }
 
 interface JudgedHarm {
@@ -33,7 +38,7 @@ interface JudgedHarm {
 const maxHarmed = 200;
 
 /**
- * The trees with a root of this kind that a release has broken, and that do not work again yet.
+ * The trees with a root of this kind that a release has broken or is suspected to have, and that do not work again yet.
  * @param all the releases of the linked kinds
  */
 export function harmedTreesOf(
@@ -47,14 +52,18 @@ export function harmedTreesOf(
       [...release.returns].filter(([tree, { state }]) => state === "unrecovered" && tree.every(runsStable)),
     ),
   );
+  const suspects = new Map(all.flatMap(({ recheck }) => [...(recheck?.suspects ?? [])]));
   const found = snapshot.forest.trees.filter(
-    (tree) => tree[0].kind === kind && (unrecovered.has(tree) || judgeHarm(tree, all) !== undefined),
+    (tree) =>
+      tree[0].kind === kind && (unrecovered.has(tree) || suspects.has(tree) || judgeHarm(tree, all) !== undefined),
   );
   return [...new Set([...known.keys(), ...found])]
     .flatMap((tree): HarmedTree[] => {
       const [{ instance, leftOut }] = tree;
       const failing = [known.get(tree), unrecovered.get(tree)].flatMap((each) => stillFailing(tree, each));
-      const verifications = [...new Set([...failing, ...regressionsOf(tree)].map(({ id }) => id))];
+      const verifications = [
+        ...new Set([...failing, ...regressionsOf(tree), ...(suspects.get(tree) ?? [])].map(({ id }) => id)),
+      ];
       const works =
         verifications.length === 0 && tree.every((each) => each.instance.isReady || each.instance.isDeleted);
       return works || leftOut === "deleted" ? [] : [{ key: instance.key, uid: uidOf(tree), verifications }];
@@ -64,7 +73,7 @@ export function harmedTreesOf(
 
 /** Whether one of these releases has broken a tree. A release is to blame for every restart that it causes, but a restart is no harm. */
 export function judgeHarm(tree: Tree, all: readonly ReleaseStep[]): JudgedHarm | undefined {
-  const blamed = findBlamedMember(tree);
+  const blamed = findBlamedMember(tree) ?? findEditedAtStop(tree, all);
   const own = blamed && all.find(({ release }) => release.kinds.includes(blamed.kind));
   if (blamed === undefined || own === undefined) return undefined;
   if (isLasting(tree, blamed, own)) return { blamed, isLasting: true };
@@ -74,6 +83,15 @@ export function judgeHarm(tree: Tree, all: readonly ReleaseStep[]): JudgedHarm |
   const isAtStop = tree.some(hasStopped) || all.some(({ step }) => stopsAt(tree, step));
   const mayBeRestarting = taken.has(blamed.tree) || isSettling([blamed, ...mustBeReadyAfter(blamed)], nowMs);
   return isAtStop || !mayBeRestarting ? { blamed, isLasting: false } : undefined;
+}
+
+/** An edit clears a release only if another tree has passed. So one that has stopped at an edited tree answers for it. */
+function findEditedAtStop(tree: Tree, all: readonly ReleaseStep[]): Member | undefined {
+  if (!tree.some(isDown) && regressionsOf(tree).length === 0) return undefined;
+  const own = all.find(
+    ({ release, step }) => editedMemberIn(tree, release) && namesTree(stopNoteOf(release, step)?.edited, tree),
+  );
+  return own && editedMemberIn(tree, own.release);
 }
 
 function isLasting(tree: Tree, blamed: Member, { release: { settings, snapshot }, step }: ReleaseStep): boolean {
@@ -95,8 +113,9 @@ export function harmIn(tree: Tree): Harm | undefined {
   const down = causes.find(({ instance }) => instance.stall ?? instance.failingPod) ?? causes[0];
   const placeOf = ({ kind, instance }: Member): Pick<Harm, "kind" | "key"> => ({ kind: kind.name, key: instance.key });
   if (down !== undefined) return { ...placeOf(down), message: down.instance.trouble?.message ?? "it is not ready" };
-  const [failed] = regressionsOf(tree);
-  return failed && { ...placeOf(failed.member), verification: failed.name, message: failed.after?.failure ?? "" };
+  const failed = regressionsOf(tree)[0] ?? failuresAfterStopIn(tree)[0];
+  const message = (failed && lastResultSinceMove(failed)?.failure) ?? "";
+  return failed && { ...placeOf(failed.member), verification: failed.name, message };
 }
 
 /**
@@ -116,7 +135,7 @@ export function recoveryRequestsOf(snapshot: SchedulerSnapshot): readonly (reado
     .filter(([tree]) => tree.every(isAtRest) && !snapshot.taken.has(tree))
     .flatMap(([tree, harm]) => {
       const [failing, subject] = [stillFailing(tree, harm), verifiedTreeStateOf(tree)];
-      const outdated = failing.filter(({ after }) => after !== undefined && after.revisions !== subject.revisions);
+      const outdated = failing.filter(({ after, again: last = after }) => last && last.revisions !== subject.revisions);
       return outdated.map(({ member }) => {
         const names = outdated.flatMap((each) => (each.member === member ? each.name : []));
         return [member, { when: "after", subject, names, sinceMs: 0 }] as const;

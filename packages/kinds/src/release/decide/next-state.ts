@@ -16,7 +16,9 @@ import { type Release, waveOf } from "./release.ts";
 import type { ScheduledRelease } from "./schedule.ts";
 import { findLostCanaries, lacksProof } from "./stages.ts";
 import type { Step, Stop } from "./step-types.ts";
+import { stopNoteOf } from "./stop-note.ts";
 import { isDown, isSkippedBy, type Member, memberKeysOf } from "./trees.ts";
+import { regressionsOf } from "./verification-results.ts";
 import { passedVerificationsIn } from "./verification-steps.ts";
 import { laggingMembersIn } from "./waves.ts";
 
@@ -41,7 +43,7 @@ export function nextReleaseState(kind: Kind, scheduled: ScheduledRelease, descri
     .membersOf(kind)
     .filter(({ tree }) => isSkipping && tree.length > 1 && isSkippedBy(release.activeKinds, tree));
   return {
-    ...withReturns(isKindStopped(kind) ? kind.state : afterStep(kind, scheduled, describe), kind, scheduled.returns),
+    ...withReturns(isKindStopped(kind) ? kind.state : afterStep(kind, scheduled, describe), kind, scheduled),
     beside,
     ...(step.stage !== undefined && proofsOf(scheduled)),
     dueMs: step.do === "wait" && step.for === "verification" ? step.dueMs : undefined,
@@ -53,8 +55,11 @@ export function nextReleaseState(kind: Kind, scheduled: ScheduledRelease, descri
 
 type DescribeStop = (stop: Stop) => string;
 
-/** Stores the returns. `resume` excuses those that are `down`, so once a tree has returned, that list has only the trees that never could. */
-function withReturns(state: ReleaseState, kind: Kind, returns: TreeReturns): ReleaseState {
+/**
+ * Stores the returns. `resume` excuses those that are `down`, so once a tree has returned, that list has only the trees that never
+ * could, and the suspects that would stop the release again at once.
+ */
+function withReturns(state: ReleaseState, kind: Kind, { returns, recheck }: ScheduledRelease): ReleaseState {
   const keysWhere = (test: (entry: TreeReturn) => boolean | undefined): readonly string[] =>
     keysOfKind(
       kind,
@@ -62,12 +67,16 @@ function withReturns(state: ReleaseState, kind: Kind, returns: TreeReturns): Rel
     );
   const returning = keysWhere((entry) => entry.state === "returning");
   const isRetried = state.stopped !== undefined && [...returns.values()].some(({ hasReturned }) => hasReturned);
+  const suspects = [...(recheck?.suspects.keys() ?? [])].filter(
+    (tree) => !returns.has(tree) && regressionsOf(tree).length > 0,
+  );
+  const down = [...keysWhere(({ hasReturned }) => !hasReturned), ...keysOfKind(kind, suspects.flat())];
   return {
     ...state,
     returns: formatReturns(returns),
     returning: unlessEmpty(returning),
     wave: state.wave?.filter((key) => !returning.includes(key)),
-    down: isRetried && state.down ? keysWhere(({ hasReturned }) => !hasReturned) : state.down,
+    down: isRetried && state.down ? down.slice(0, maxListed) : state.down,
   };
 }
 
@@ -143,7 +152,8 @@ function afterStep(kind: Kind, scheduled: ScheduledRelease, describe: DescribeSt
         kind,
         step.trees.flatMap((each) => (each.is === "moving" ? each.wave : each.members)),
       );
-      return { ...inTurn(kind, scheduled, undefined), down: down.slice(0, maxListed), stopped };
+      const stoppedAt = stopNoteOf(release, step);
+      return { ...inTurn(kind, scheduled, undefined), down: down.slice(0, maxListed), stopped, stoppedAt };
     }
     case "complete":
       return afterTurn(kind, scheduled);
@@ -225,7 +235,13 @@ function afterTurn(kind: Kind, scheduled: ScheduledRelease): ReleaseState {
 
 /** Leaves out what each step decides anew. */
 function carriedOver(kind: Kind, scheduled: ScheduledRelease): ReleaseState {
-  return { ...withStage(kind, scheduled), stopped: undefined, down: undefined, readySince: undefined };
+  return {
+    ...withStage(kind, scheduled),
+    stopped: undefined,
+    stoppedAt: undefined,
+    down: undefined,
+    readySince: undefined,
+  };
 }
 
 /** Notes the stages that the step has left behind. One without an instance of the kind is only passed over, and counts if it gains one. */

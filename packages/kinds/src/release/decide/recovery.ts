@@ -18,17 +18,18 @@ export function followTreeReturn(
   isStopped: boolean,
   release: Release,
 ): TreeReturn | undefined {
-  if (entry.state === "stays") {
-    const { hindrance: _, ...rest } = entry;
-    if (isStopped) return entry;
-    return entry.hasReturned ? { ...rest, state: "unrecovered" } : undefined;
-  }
+  if (entry.state === "stays") return isStopped ? entry : withoutHindrance(entry);
   if (entry.state === "recovered") return entry;
   const round = roundAfterReturn(tree, entry, release);
   if (round !== undefined && isRoundPassed(round)) return { ...entry, state: "recovered" };
   const isOver =
     round === undefined ? staysDown(tree, entry, release) : verificationsThatAre("open", round).length === 0;
   return isOver ? { ...entry, state: "unrecovered" } : entry;
+}
+
+/** What is left of the entry of a tree that has stayed, once the reason is gone. */
+export function withoutHindrance({ hindrance: _, ...entry }: TreeReturn): TreeReturn | undefined {
+  return entry.hasReturned ? { ...entry, state: "unrecovered" } : undefined;
 }
 
 /**

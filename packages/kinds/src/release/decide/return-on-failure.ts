@@ -1,17 +1,26 @@
 /** `rollout.returnOnFailure`: which trees of a stopped release go back to the stable revisions. `recovery.ts` follows them from there. */
 
 import { jsonEquals } from "@slipway/objects";
-import type { Hindrance, TreeReturn } from "../../definition/release-record.ts";
-import { isKindStopped } from "../stored/kind.ts";
+import type { Hindrance, StopNote, TreeReturn } from "../../definition/release-record.ts";
+import { isKindStopped, isUnderWay } from "../stored/kind.ts";
+import { isEdited, mustBeReadyAfter } from "./blame.ts";
 import { harmIn, judgeHarm } from "./harm.ts";
-import { followTreeReturn, runsStable } from "./recovery.ts";
+import type { Recheck } from "./recheck.ts";
+import { followTreeReturn, runsStable, withoutHindrance } from "./recovery.ts";
 import type { Release, TreeReturns, WayBack } from "./release.ts";
 import { returnsOnFailure } from "./settings.ts";
 import type { Step } from "./step-types.ts";
+import { namesTree, stopNoteOf } from "./stop-note.ts";
 import { findAction } from "./target.ts";
 import type { Member, Tree } from "./trees.ts";
-import { hasMoved } from "./trees.ts";
-import { hasRegressed, isPassingResult, verificationsIn } from "./verification-results.ts";
+import { hasMoved, isDown } from "./trees.ts";
+import {
+  failuresAfterStopIn,
+  hasRegressed,
+  isPassingResult,
+  regressionsOf,
+  verificationsIn,
+} from "./verification-results.ts";
 
 /** How many trees are judged in one step, so that the first ones do not wait for the renders of all. */
 const judgedAtOnce = 10;
@@ -23,22 +32,28 @@ export interface ReturnDecision {
   readonly unrendered: readonly Tree[];
 }
 
-export function decideReturns(release: Release, step: Step): ReturnDecision {
+export function decideReturns(release: Release, step: Step, recheck: Recheck | undefined): ReturnDecision {
   const { activeKinds, snapshot } = release;
   const returns = new Map<Tree, TreeReturn>();
   const unrendered: Tree[] = [];
   // A release gets to its stages only once the trees that had returned have passed.
   if (step.stage !== undefined) return { returns, unrendered };
   const isStopped = step.do === "stop" || activeKinds.some((kind) => isKindStopped(kind) && kind.state.down);
-  const harmed = new Set(isStopped ? release.trees.filter((tree) => shouldReturn(tree, release, step)) : []);
+  const stop = stopNoteOf(release, step);
+  const harmed = new Set(isStopped ? release.trees.filter((tree) => shouldReturn(tree, release, step, stop)) : []);
+  if (recheck?.confirmed !== undefined) harmed.add(recheck.confirmed);
   for (const tree of new Set([...release.returns.keys(), ...harmed])) {
     const stored = release.returns.get(tree);
     let next = stored && followTreeReturn(tree, stored, isStopped, release);
-    if (harmed.has(tree) && needsVerdict(stored, snapshot.nowMs)) {
+    const hindered = stored?.state === "stays" ? stored : undefined;
+    const fails = harmed.has(tree) || (hindered !== undefined && recheck?.suspects.has(tree));
+    if (fails && needsVerdict(tree, stored, snapshot.nowMs)) {
       const verdict = findHindrance(tree, release) ?? snapshot.wayBackOf?.(tree);
       if (verdict === undefined) unrendered.push(tree);
-      else next = { ...entryFor(tree, verdict, stored), revisions: activeKinds.map(({ latest }) => latest) };
-    }
+      // The second failure of a suspect is too old once its hindrance has passed.
+      else if (hindered && verdict === "safe" && !harmed.has(tree)) next = withoutHindrance(hindered);
+      else next = entryFor(tree, verdict, stored, release);
+    } else if (hindered && isSpecReplaced(tree, hindered)) next = withoutHindrance(hindered);
     if (next === undefined) continue;
     const sinceMs = Math.max(snapshot.nowMs, next.sinceMs + 1);
     returns.set(tree, jsonEquals(next, stored) ? next : { ...next, sinceMs });
@@ -47,17 +62,27 @@ export function decideReturns(release: Release, step: Step): ReturnDecision {
 }
 
 /** A tree that is only on its way when another stops the release may still become ready, so only a lasting harm counts. */
-function shouldReturn(tree: Tree, release: Release, step: Step): boolean {
+function shouldReturn(tree: Tree, release: Release, step: Step, stop: StopNote | undefined): boolean {
+  // An upgrade of the controller must not move a tree while a person is dealing with the stop.
+  if (stop === undefined && !release.returns.has(tree)) return false;
   const harm = judgeHarm(tree, [{ release, step }]);
   if (!harm?.isLasting) return false;
   const { blamed } = harm;
+  // `recheck.ts` decides about the other trees that only fail a verification. It does not watch a complete release.
+  const isAtStop = stop === undefined || namesTree([...stop.trees, ...stop.edited], tree);
+  if (!isAtStop && !mustBeReadyAfter(blamed).some(isDown) && release.activeKinds.some(isUnderWay)) return false;
   return (
     blamed.tree === tree && release.activeKinds.includes(blamed.kind) && hasMoved(blamed) && returnsOnFailure(blamed)
   );
 }
 
-function needsVerdict(stored: TreeReturn | undefined, nowMs: number): boolean {
-  return stored?.state === "stays" ? (stored.hindrance?.untilMs ?? Infinity) <= nowMs : stored?.state !== "returning";
+function needsVerdict(tree: Tree, stored: TreeReturn | undefined, nowMs: number): boolean {
+  if (stored?.state !== "stays") return stored?.state !== "returning";
+  return (stored.hindrance?.untilMs ?? Infinity) <= nowMs || isSpecReplaced(tree, stored);
+}
+
+function isSpecReplaced([{ instance }]: Tree, { hindrance }: TreeReturn): boolean {
+  return hindrance?.specId !== undefined && hindrance.specId !== instance.specId;
 }
 
 /** What keeps a tree from returning, as far as that needs no render. */
@@ -65,13 +90,17 @@ function findHindrance(tree: Tree, { activeKinds, kinds }: Release): Hindrance |
   const ahead = tree.filter((each) => !runsStable(each));
   if (!ahead.some(({ kind }) => activeKinds.includes(kind)))
     return { why: "the release is complete, so this is the stable revision" };
-  // A member without a move has been created by that of its parent.
+  // A member without a move has been created by that of its parent, or by an edit since the move.
   const cameFromStable = ({ kind, instance, ancestors }: Member): boolean =>
-    activeKinds.includes(kind) && (instance.change?.move?.leftStable ?? ancestors.some((each) => ahead.includes(each)));
+    activeKinds.includes(kind) &&
+    (instance.change?.move?.leftStable ??
+      (ancestors.some((each) => ahead.includes(each)) ||
+        (ancestors.length > 0 && ahead.some((each) => each.instance.change?.move && isEdited(each)))));
   if (kinds.some(({ refusal }) => refusal === "other"))
     return { why: "a definition of the release is refused", untilMs: 0 };
   if (!ahead.every(cameFromStable)) return { why: "it is not known to have run the stable revisions before this move" };
-  if (ahead.some(wasDownBefore)) return { why: "it did not work before this move either" };
+  if (ahead.some(wasDownBefore) || hasOnlyEarlierFailures(tree))
+    return { why: "it did not work before this move either" };
   if (!tree[0].ancestors.every(runsStable)) return { why: "the instance that nests it has new code too", untilMs: 0 };
   if (tree.some(({ leftOut }) => leftOut === "paused"))
     return { why: "an instance that it nests is paused", untilMs: 0 };
@@ -81,12 +110,21 @@ function findHindrance(tree: Tree, { activeKinds, kinds }: Release): Hindrance |
 
 export function wasDownBefore({ instance: { change } }: Member): boolean {
   if (change?.tree?.was !== undefined) return change.tree.was !== "Ready";
-  return change?.state === "Recovering" || change?.state === "WasNotReady";
+  return change?.state === "Recovering" || change?.state === "WasNotReady" || change?.move?.wasDown === true;
 }
 
-function entryFor(tree: Tree, verdict: WayBack, stored: TreeReturn | undefined): TreeReturn {
+/** Whether all that a suspect fails has also failed with the stable revisions. */
+function hasOnlyEarlierFailures(tree: Tree): boolean {
+  const failing = tree.some(isDown) ? [] : [...regressionsOf(tree), ...failuresAfterStopIn(tree)];
+  return failing.length > 0 && failing.every(({ before }) => before?.failure !== undefined);
+}
+
+function entryFor(tree: Tree, verdict: WayBack, stored: TreeReturn | undefined, release: Release): TreeReturn {
   const [{ kind, instance }] = tree;
-  const passed = verificationsIn(tree).filter((each) => isPassingResult(each.before) || hasRegressed(each));
+  const passed = [
+    ...verificationsIn(tree).filter((each) => isPassingResult(each.before) || hasRegressed(each)),
+    ...failuresAfterStopIn(tree).filter(({ before }) => before === undefined),
+  ];
   const entry = {
     kind: kind.name,
     key: instance.key,
@@ -97,7 +135,9 @@ function entryFor(tree: Tree, verdict: WayBack, stored: TreeReturn | undefined):
       message: "it is not ready",
     },
     verifications: [...new Set([...(stored?.verifications ?? []), ...passed.map(({ id }) => id)])],
+    revisions: release.activeKinds.map(({ latest }) => latest),
   };
-  if (verdict === "safe") return { ...entry, state: "returning", hasReturned: true };
+  if (verdict === "safe")
+    return { ...entry, state: "returning", hasReturned: true, returnedMs: release.snapshot.nowMs };
   return { ...entry, state: "stays", hindrance: verdict, ...(stored?.hasReturned && { hasReturned: true }) };
 }

@@ -103,10 +103,12 @@ export function authorStatusFieldsOf({ revisionChange: _, ...status }: JsonObjec
 /** Adds when an instance has moved, and from where, to the change that its pass has just made. */
 export function withMoveNoted(
   change: RevisionChange,
-  from: string,
+  instance: KubernetesObject,
   definition: KubernetesObject,
   times: { readonly startMs: number; readonly now: string },
 ): RevisionChange {
-  const move = { atMs: times.startMs, leftStable: from === revisionHistoryOf(definition).stable };
+  const { revision, specId } = rolloutInstanceOf(instance);
+  const leftStable = revision === revisionHistoryOf(definition).stable;
+  const move = { atMs: times.startMs, leftStable, specId, ...(change.state === "WasNotReady" && { wasDown: true }) };
   return { ...change, move, ...(change.tree && { tree: { ...change.tree, movedAt: times.now } }) };
 }

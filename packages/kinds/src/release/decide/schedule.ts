@@ -7,6 +7,7 @@ import { isKindStopped, type Kind, type KindFacts, kindsOf } from "../stored/kin
 import { nameOfDefinition } from "../stored/links.ts";
 import { groupIntoReleases } from "./grouping.ts";
 import { recoveryRequestsOf } from "./harm.ts";
+import { type Recheck, recheckOf } from "./recheck.ts";
 import { type LeaderKnowledge, type Release, releasesOf } from "./release.ts";
 import type { ReturnDecision } from "./return-on-failure.ts";
 import { decideReturns } from "./return-on-failure.ts";
@@ -27,6 +28,7 @@ export interface ScheduledRelease extends ReturnDecision {
   readonly release: Release;
   readonly standings: readonly Standing[];
   readonly step: Step;
+  readonly recheck: Recheck | undefined;
   readonly requests: ReadonlyMap<Member, VerificationRequest>;
 }
 
@@ -62,8 +64,9 @@ export function schedule(linked: readonly KindFacts[], cluster: SchedulerInput):
     if (step.do === "move") for (const { tree, kind } of step.members) taken.set(tree, kind);
     if (step.do === "wait" && step.for === "verification")
       for (const { tree } of step.rounds) taken.set(tree, release.activeKinds[0] as Kind); // a release that waits has one
-    const requests = verificationRequestsOfStep(release, step, standings);
-    return { release, standings, step, requests, ...decideReturns(release, step) };
+    const recheck = recheckOf(release, step, standings);
+    const requests = verificationRequestsOfStep(release, step, standings, recheck);
+    return { release, standings, step, recheck, requests, ...decideReturns(release, step, recheck) };
   });
 }
 

@@ -7,10 +7,10 @@ import {
   findBlamedMember,
   findRegressedVerification,
   isAffected,
+  isEdited,
   isExcused,
   isFailing,
   isSettling,
-  lastChangeOf,
   mustBeReadyAfter,
 } from "./blame.ts";
 import { memberComesAfter } from "./order.ts";
@@ -250,10 +250,6 @@ function failed(placed: Placed, release: Release): FailedStanding | undefined {
 function updated(placed: Placed): Standing {
   const proves = placed.members.filter((each) => hasMoved(each) && isAffected(each)).map(({ kind }) => kind);
   return { is: "updated", ...placed, proves: isRoundPassed(placed.round) ? proves : [] };
-}
-
-function isEdited(member: Member): boolean {
-  return lastChangeOf(member)?.state === "Edited";
 }
 
 function wasWorking({ instance: { change } }: Member): boolean {

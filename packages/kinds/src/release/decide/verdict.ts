@@ -13,11 +13,11 @@ import { standingOf } from "./standing.ts";
 import type { Member, Tree } from "./trees.ts";
 import { rootCausesIn } from "./trees.ts";
 import type { MemberVerification } from "./verification-results.ts";
-import { resultAfterMove, verificationsIn } from "./verification-results.ts";
+import { failuresAfterStopIn, lastResultSinceMove, verificationsIn } from "./verification-results.ts";
 
 /**
  * The verdicts on a tree, the most urgent first.
- * - `failed`: the release, or an abandoned one before it, has done harm.
+ * - `failed`: the release, or an abandoned one before it, has done harm, or is suspected to have.
  * - `down`: the tree is not ready for another cause.
  * - `returning` and `stable`: after an undo, the tree has yet to get the earlier code and become ready, or it has.
  * - `returning` and `returned`: the same after `returnOnFailure`. A tree that the return has not helped is `failed`.
@@ -59,7 +59,7 @@ export function judgeTrees(
     const { hasStages } = (known.has(tree) ? release : atRest).settings;
     const causes = rootCausesIn(tree);
     const cause = causes.find(({ instance }) => instance.stall !== undefined) ?? causes[0];
-    const failedVerification = verificationsIn(tree).find((each) => resultAfterMove(each)?.failure !== undefined);
+    const failedVerification = verificationsIn(tree).find((each) => lastResultSinceMove(each)?.failure !== undefined);
     const wayBack = presentReturnOf(tree, release.returns);
     const verdict = wayBack
       ? verdictsOfReturns[wayBack.state]
@@ -87,6 +87,7 @@ function verdictOn(standing: Standing, kinds: readonly Kind[], isHurt: boolean):
     return tree.some(({ instance }) => instance.stall !== undefined) ? "failed" : "returning";
   }
   if (isHurt && members.some(hasStopped)) return "failed";
+  if (standing.is !== "leftOut" && failuresAfterStopIn(tree).length > 0) return "failed";
   switch (standing.is) {
     case "leftOut":
       return "left out";

@@ -48,6 +48,27 @@ export function resultAfterMove(verification: MemberVerification): VerificationR
   );
 }
 
+/** The result of the run after a stop, unless a run by hand has passed since. */
+export function resultAfterStop(verification: MemberVerification): VerificationResult | undefined {
+  if (verification.again === undefined || verification.hasPassedByHand) return undefined;
+  const subject = verifiedTreeStateOf(verification.member.tree);
+  return verificationResultFor({ when: "again", subject, sinceMs: 0 }, verification);
+}
+
+/** The last result with the revisions that the tree runs now. */
+export function lastResultSinceMove(verification: MemberVerification): VerificationResult | undefined {
+  return resultAfterStop(verification) ?? resultAfterMove(verification);
+}
+
+/** The verifications that have failed after a stop, and had not failed both before the move and after it. */
+export function failuresAfterStopIn(tree: Tree): readonly MemberVerification[] {
+  return verificationsIn(tree).filter(
+    (each) =>
+      resultAfterStop(each)?.failure !== undefined &&
+      (each.before?.failure === undefined || isPassingResult(resultAfterMove(each))),
+  );
+}
+
 export function isPassingResult(result: VerificationResult | undefined): boolean {
   return result !== undefined && result.failure === undefined;
 }
@@ -69,7 +90,7 @@ export function ranBeforeMove({ before }: MemberVerification, { instance }: Memb
 }
 
 /** Whether the last result of a verification is a failure, whichever revisions it is about. */
-export function hasFailedLastRun({ before, after, hasPassedByHand }: Verification): boolean {
-  const last = (before?.endMs ?? 0) > (after?.endMs ?? 0) ? before : after;
+export function hasFailedLastRun({ before, after, again, hasPassedByHand }: Verification): boolean {
+  const last = again ?? ((before?.endMs ?? 0) > (after?.endMs ?? 0) ? before : after);
   return last?.failure !== undefined && !hasPassedByHand;
 }

@@ -112,12 +112,15 @@ export function roundAfterMove(tree: Tree, members: readonly Member[], release: 
 /**
  * The runs that have begun in a tree and are still of use, each as a round of its own. A tree is not ready while it scales, so
  * without these an autoscaler could end every run.
+ *
+ * @param isAfterStop whether to find the runs that a stop has caused, in place of the others
  */
-export function begunRoundsOf(tree: Tree, { kinds }: Release): readonly Round[] {
+export function begunRoundsOf(tree: Tree, { kinds }: Release, isAfterStop = false): readonly Round[] {
   return tree.flatMap((member) => {
     const { name = "", running } = member.instance.verifications?.find((each) => each.running) ?? {};
     if (running === undefined || member.leftOut !== undefined) return [];
     const { when, subject, sinceMs, root } = running;
+    if ((when === "again") !== isAfterStop) return [];
     const { revisions, spec } = verifiedTreeStateOf(tree);
     const isWanted = (subject.target ?? []).every((revision) => kinds.some(({ latest }) => latest === revision));
     if (!isWanted || subject.revisions !== revisions || subject.spec !== spec) return [];
@@ -154,6 +157,21 @@ function stateOf(verification: MemberVerification, round: Round): Parameters<typ
   if (result !== undefined) return isPassingResult(result) ? "passed" : "failed";
   // A tenant's action may take hours, and what a restore does to the tree says nothing about the release.
   return round.tree.some(({ instance }) => instance.action) ? "postponed" : "open";
+}
+
+export function isRoundOpen(round: Round): boolean {
+  return verificationsThatAre("open", round).length > 0;
+}
+
+/** Whether all verifications of a round have a result, or there is no round. */
+export function isRoundAnswered(round: Round | undefined): boolean {
+  return verificationsThatAre("open", round).length + verificationsThatAre("postponed", round).length === 0;
+}
+
+/** Whether the round's tree has been ready for `minReadySeconds`. */
+export function isRoundDue({ tree }: Round, { settings: { minReadySeconds }, snapshot }: Release): boolean {
+  const latestMs = snapshot.nowMs - minReadySeconds * 1000;
+  return minReadySeconds === 0 || tree.every(({ instance }) => (instance.readySinceMs ?? 0) <= latestMs);
 }
 
 /** Whether all verifications of a round have passed, or there is no round. */

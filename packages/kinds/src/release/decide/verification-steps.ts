@@ -4,6 +4,7 @@ import type { VerificationRequest } from "../../record/verifications.ts";
 import { needsProof } from "../stored/kind.ts";
 import { isExcused, isFailing } from "./blame.ts";
 import { triedChangesIn } from "./changes.ts";
+import type { Recheck } from "./recheck.ts";
 import { roundAfterReturn } from "./recovery.ts";
 import { kindsOnTrial, type Release } from "./release.ts";
 import type { BehindStanding, Standing } from "./standing.ts";
@@ -17,6 +18,8 @@ import {
 } from "./verification-results.ts";
 import {
   begunRoundsOf,
+  isRoundDue,
+  isRoundOpen,
   isRoundPassed,
   type Round,
   roundForOtherRelease,
@@ -57,14 +60,14 @@ export function verifyAndBeginTurn(
     if (round === undefined) return [];
     const own = { ...round, sinceMs: dueMs - freshMs };
     const owed = roundForOtherRelease(own, release);
-    return isOpen(owed) ? owed : own;
+    return isRoundOpen(owed) ? owed : own;
   });
   // Without this wait, a tree that scales during its run would count as down, and move unverified.
   const scaling = peers.flatMap(({ is, tree }) =>
     is === "behind" && tree.some(isDown) ? begunRoundsOf(tree, release) : [],
   );
-  const awaited = scaling.some(isOpen) ? scaling : rounds;
-  return awaited.some(isOpen) ? { do: "wait", for: "verification", rounds: awaited, dueMs } : step;
+  const awaited = scaling.some(isRoundOpen) ? scaling : rounds;
+  return awaited.some(isRoundOpen) ? { do: "wait", for: "verification", rounds: awaited, dueMs } : step;
 }
 
 /** A tree in which a verification fails already goes last, because it can show no harm. */
@@ -160,12 +163,12 @@ export function stopAtFailedVerification(release: Release, all: Standings): Step
  */
 export function verifyMovedTrees(release: Release, standings: Standings, sinceMs = 0): Step | undefined {
   const { settings, snapshot, kinds } = release;
-  const open = roundsAfter(standings, sinceMs).filter(isOpen);
+  const open = roundsAfter(standings, sinceMs).filter(isRoundOpen);
   if (open.length === 0) return undefined;
   // Without this, a verification would run while another release restarts the tree, and fail for that.
   const isFree = ({ tree }: Round): boolean =>
     !snapshot.taken.has(tree) || kinds.some((each) => each === snapshot.taken.get(tree));
-  const rounds = open.filter((each) => isFree(each) && isSteady(each, release)).slice(0, settings.maxWave);
+  const rounds = open.filter((each) => isFree(each) && isRoundDue(each, release)).slice(0, settings.maxWave);
   if (rounds.length > 0) return { do: "wait", for: "verification", rounds };
   const trees = standings.filter(({ tree }) => tree === open[0]?.tree);
   return { do: "wait", for: "settling", trees, as: "proof" };
@@ -213,6 +216,7 @@ export function verificationRequestsOfStep(
   release: Release,
   step: Step,
   standings: Standings,
+  recheck: Recheck | undefined,
 ): ReadonlyMap<Member, VerificationRequest> {
   const wait = step.do === "wait" ? step : undefined;
   const asked = wait?.for === "verification" || wait?.for === "postponed" ? wait.rounds : [];
@@ -221,11 +225,16 @@ export function verificationRequestsOfStep(
   const isStopped = step.do === "stop" || wait?.for === "halt";
   const hasFailure =
     isStopped &&
-    (release.returns.size > 0 ||
+    (recheck !== undefined ||
+      release.returns.size > 0 ||
       standings.some((each) => each.is === "failed" && each.verification && isFailing(each.member)));
-  const remaining = hasFailure ? roundsAfter(standings, 0).filter((each) => isSteady(each, release)) : [];
+  const remaining = hasFailure ? roundsAfter(standings, 0).filter((each) => isRoundDue(each, release)) : [];
   // Without its request, an instance would forget that a run is postponed, and be asked again at once.
   const isRepeated = ({ verifications }: Round): boolean => verifications.some(({ postponed }) => postponed);
+  // The run after a stop may be the postponed one, and must not be repeated as one whose failure breaks its tree.
+  const repeated = recheck
+    ? remaining.filter((each) => verificationsThatAre("postponed", each).length > 0)
+    : (isStopped ? remaining : others).filter(isRepeated);
   const goesOn = step.do === "move" || (wait !== undefined && briefWaits.has(wait.for));
   const running = goesOn ? standings : standings.filter(({ is }) => hasFailure && is === "updated");
   const begun = running.flatMap(({ tree }) => begunRoundsOf(tree, release));
@@ -233,8 +242,9 @@ export function verificationRequestsOfStep(
   const rounds = [
     ...returned,
     ...begun,
-    ...remaining.filter(isOpen),
-    ...(isStopped ? remaining : others).filter(isRepeated),
+    ...remaining.filter(isRoundOpen),
+    ...repeated,
+    ...(recheck?.rounds ?? []),
     ...asked,
   ];
   const requests = new Map<Member, VerificationRequest>();
@@ -260,13 +270,4 @@ export function watchedVerificationsOf(member: Member, standings: Standings): Ve
 
 function roundsAfter(standings: Standings, sinceMs: number): readonly Round[] {
   return standings.flatMap(({ round }) => (round?.when === "after" ? { ...round, sinceMs } : []));
-}
-
-function isSteady({ tree }: Round, { settings: { minReadySeconds }, snapshot }: Release): boolean {
-  const latestMs = snapshot.nowMs - minReadySeconds * 1000;
-  return minReadySeconds === 0 || tree.every(({ instance }) => (instance.readySinceMs ?? 0) <= latestMs);
-}
-
-function isOpen(round: Round): boolean {
-  return verificationsThatAre("open", round).length > 0;
 }

@@ -22,6 +22,7 @@ import {
 } from "./gates.ts";
 import { describeTreeReturns } from "./returns.ts";
 import { describeHalted, describeOutage, describeStop, hiddenCauseOf } from "./stops.ts";
+import { describeSuspects, openSuspectsOf } from "./suspects.ts";
 import {
   argumentOfKind,
   commandArgumentsOfKind,
@@ -121,13 +122,16 @@ function isBusy(kind: Kind, all: readonly ScheduledRelease[]): boolean {
 function describeOwnStop(
   kind: Kind,
   state: ReleaseState,
-  { standings, returns }: ScheduledRelease,
+  scheduled: ScheduledRelease,
   progress: string,
 ): ReconcileOutcome {
+  const [{ standings, returns }, suspects] = [scheduled, new Set(openSuspectsOf(scheduled))];
   const { reason = "RolloutStopped", message = "" } = state.stopped ?? {};
   const isHarmed = (each: Standing): boolean =>
     each.is === "failed" ? each.blame === "revision" : each.is === "moving" && each.awaited.some(isDown);
-  const harmed = standings.filter((each) => isHarmed(each) && !returns.has(each.tree)).map(({ tree }) => tree[0]);
+  const harmed = standings
+    .filter((each) => isHarmed(each) && !returns.has(each.tree) && !suspects.has(each.tree))
+    .map(({ tree }) => tree[0]);
   const { text, command } = adviseOnStop(kind, state);
   const sentences = [
     joinSentences([message, `${progress}.`]),
@@ -135,6 +139,7 @@ function describeOwnStop(
       ? [`Affected: ${listSome(memberKeysOf(harmed), ", ", 50)}.`]
       : []),
     ...describeTreeReturns(returns).slice(0, 3),
+    ...describeSuspects(scheduled),
     // A consent or a repair outside the code starts no new check.
     reason === "RevisionRejected"
       ? `Publish corrected code, or have this revision checked again: ${resumeCommand(kind)}`

@@ -12,12 +12,13 @@ import type { ScheduledRelease } from "../decide/schedule.ts";
 import { returnsOnFailure } from "../decide/settings.ts";
 import { isDown, memberKeysOf } from "../decide/trees.ts";
 import type { JudgedTree } from "../decide/verdict.ts";
-import { verificationsThatAre } from "../decide/verification-rounds.ts";
+import { isRoundAnswered } from "../decide/verification-rounds.ts";
 import type { Kind } from "../stored/kind.ts";
 import { adviseOnStop, storedStopOf } from "./advice.ts";
 import { nextCommand, withoutParticulars } from "./failure-groups.ts";
 import { describeTreeReturns } from "./returns.ts";
 import { describeFailedVerification } from "./stops.ts";
+import { describeSuspects, openSuspectsOf } from "./suspects.ts";
 import { listMemberKeys, resumeCommand, skipCommand, titleOfKind, verifyCommand } from "./words.ts";
 
 /** A whole wave of the default `maxWave` is named. */
@@ -27,12 +28,14 @@ const mostNamed = 50;
 export function failureOfStop(
   lead: Kind,
   judged: readonly JudgedTree[],
-  { release }: ScheduledRelease,
+  scheduled: ScheduledRelease,
 ): Failure | undefined {
+  const [{ release }, suspects] = [scheduled, new Set(openSuspectsOf(scheduled))];
   const stop = storedStopOf(lead);
   if (stop === undefined) return undefined;
   const isRejected = stop.reason === "RevisionRejected";
-  const harmed = isRejected ? [] : judged.filter(({ verdict, wayBack }) => verdict === "failed" || wayBack);
+  const known = judged.filter(({ standing }) => !suspects.has(standing.tree));
+  const harmed = isRejected ? [] : known.filter(({ verdict, wayBack }) => verdict === "failed" || wayBack);
   const roots = harmed.map(({ standing }) => standing.tree[0]);
   const place = roots.length === 0 ? "" : ` at ${listSome(memberKeysOf(roots), ", ", mostNamed)}`;
   const causes = describeCauses(harmed, release.snapshot.kinds);
@@ -46,8 +49,9 @@ export function failureOfStop(
       ? ["No instance has got the new code."]
       : [
           ...describeHarmed(harmed, release.returns),
+          ...describeSuspects(scheduled),
           ...describeOthers(
-            judged.filter((each) => !harmed.includes(each)),
+            known.filter((each) => !harmed.includes(each)),
             harmed.length > 0,
           ),
         ],
@@ -110,9 +114,7 @@ function describeOthers(others: readonly JudgedTree[], hasHarmed: boolean): read
   const moved = others.filter(({ standing }) =>
     standing.members.some(({ kind, instance }) => instance.revision === kind.latest),
   );
-  const open = moved.filter(
-    ({ standing }) => standing.is === "moving" || verificationsThatAre("open", standing.round).length > 0,
-  );
+  const open = moved.filter(({ standing }) => standing.is === "moving" || !isRoundAnswered(standing.round));
   const count = (number: number, one: string, many: string): readonly string[] =>
     number === 0
       ? []

@@ -7,7 +7,7 @@ import type { Release } from "../decide/release.ts";
 import type { Standing } from "../decide/standing.ts";
 import type { JudgedTree } from "../decide/verdict.ts";
 import { treeVerdicts } from "../decide/verdict.ts";
-import { isPassingResult, resultAfterMove, verificationsIn } from "../decide/verification-results.ts";
+import { isPassingResult, lastResultSinceMove, verificationsIn } from "../decide/verification-results.ts";
 import { verificationsThatAre } from "../decide/verification-rounds.ts";
 import { describeGates } from "./forecast.ts";
 import { describeVerificationObstacle } from "./gates.ts";
@@ -52,7 +52,7 @@ export function treeRowsOf(trees: readonly JudgedTree[], release: Release, hasNa
 }
 
 function describeTrouble({ cause, failedVerification: failed }: JudgedTree): string | undefined {
-  if (cause === undefined) return failed && `${failed.name} fails: ${failed.after?.failure}`;
+  if (cause === undefined) return failed && `${failed.name} fails: ${lastResultSinceMove(failed)?.failure}`;
   const message = cause.instance.trouble?.message ?? "the controller has yet to report on it";
   // The message leads from a child down to its pod, so a narrow column would cut the cause off.
   return podCausesNamedIn(message)[0]?.rest ?? message;
@@ -73,7 +73,7 @@ function verificationOf({ is, tree, round }: Standing): TreeRow["verification"] 
   if (verificationsThatAre("postponed", round).length > 0) return "postponed";
   if (round?.when === "before" && verificationsThatAre("open", round).length === 0)
     return verificationsThatAre("failed", round).length > 0 ? "failed before" : "passed before";
-  const results = verifications.map(resultAfterMove);
+  const results = verifications.map(lastResultSinceMove);
   if (results.some((each) => each?.failure !== undefined)) return "failed";
   if (is === "moving" || verificationsThatAre("open", round).length > 0) return "due";
   return results.every(isPassingResult) ? "passed" : "not run";

@@ -1,0 +1,82 @@
+/** What a release goes on without, and a command that waits for it must not pass over in silence. */
+
+import type { Harm, MissingResult } from "../../definition/release-record.ts";
+import { isKindStopped, type Kind } from "../stored/kind.ts";
+import type { ReleaseState } from "../stored/release-state.ts";
+import { unlessEmpty } from "../stored/release-state.ts";
+import { isExcused } from "./blame.ts";
+import { harmIn } from "./harm.ts";
+import type { Release } from "./release.ts";
+import type { ScheduledRelease } from "./schedule.ts";
+import type { Standing } from "./standing.ts";
+import { type MemberVerification, verificationNamed, verifiedTreeStateOf } from "./verification-results.ts";
+import { type Round, verificationsThatAre } from "./verification-rounds.ts";
+
+/** The lists are copied into an annotation for backups, so they have limits. */
+const [maxListed, maxMessage] = [50, 300];
+
+/** The lists outlast the release, because a command may first look once that is complete. */
+export function openQuestionsOf(
+  kind: Kind,
+  { release, step, standings }: ScheduledRelease,
+): Pick<ReleaseState, "unverified" | "failingAfterEdit"> {
+  const { unverified = [], failingAfterEdit } = kind.state;
+  if (kind.isWithdrawn) return { unverified: undefined, failingAfterEdit: undefined };
+  const isActive = release.activeKinds.includes(kind);
+  const awaited = step.do === "wait" && step.for === "postponed" ? step.rounds : [];
+  const rounds = isActive && !release.activeKinds.some(isKindStopped) ? standings.map(({ round }) => round) : [];
+  const present = new Map([...rounds, ...awaited].flatMap(missingResultsIn).map((each) => [idOf(each), each]));
+  const earlier = unverified.filter((each) => !present.has(idOf(each)) && isStillMissing(each, release));
+  const all = [...present.values(), ...earlier.map((each) => ({ ...each, isRepeated: false }))];
+  return {
+    unverified: limited(all),
+    failingAfterEdit: isActive ? limited(standings.flatMap(failureAfterEditOf)) : failingAfterEdit,
+  };
+}
+
+/** An earlier pass does not stand in for the run at the end of a stage's wait. */
+function missingResultsIn(round: Round | undefined): readonly MissingResult[] {
+  if (round?.when !== "after" || isExcused(round.tree)) return [];
+  const postponed = verificationsThatAre("postponed", round);
+  return round.verifications
+    .filter((each) => each.postponed !== undefined || postponed.includes(each))
+    .map((each) => ({
+      kind: each.member.kind.name,
+      key: each.member.instance.key,
+      tree: round.tree[0].instance.key,
+      verification: each.name,
+      message: each.postponed?.why ?? "an action is running",
+      revisions: round.subject.revisions,
+      lastMs: lastResultMsOf(each),
+      isRepeated: true,
+    }));
+}
+
+/** An instance forgets a postponed run once nobody asks for it, as when it is paused or the release is complete. */
+function isStillMissing({ kind, key, verification, revisions, lastMs }: MissingResult, { snapshot }: Release): boolean {
+  const [member] = snapshot.kinds.flatMap((each) => (each.name === kind ? snapshot.forest.membersOf(each, [key]) : []));
+  if (member === undefined || member.leftOut === "deleted" || member.leftOut === "skipped") return false;
+  if (isExcused(member.tree) || verifiedTreeStateOf(member.tree).revisions !== revisions) return false;
+  const stored = verificationNamed(member, verification);
+  return stored.form !== undefined && lastResultMsOf(stored) <= lastMs;
+}
+
+function lastResultMsOf({ after, again }: MemberVerification): number {
+  return (again ?? after)?.endMs ?? 0;
+}
+
+function failureAfterEditOf(standing: Standing): Harm | readonly [] {
+  const harm = standing.is === "failed" && standing.blame === "edit" ? harmIn(standing.tree) : undefined;
+  const [{ kind, instance }] = standing.tree;
+  return harm ? { ...harm, kind: kind.name, key: instance.key } : [];
+}
+
+function idOf({ kind, key, verification }: MissingResult): string {
+  return `${kind} ${key} ${verification}`;
+}
+
+function limited<Item extends Harm>(items: readonly Item[]): readonly Item[] | undefined {
+  return unlessEmpty(
+    items.slice(0, maxListed).map((each) => ({ ...each, message: each.message.slice(0, maxMessage).toWellFormed() })),
+  );
+}
