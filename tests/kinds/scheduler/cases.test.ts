@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { cases, sweeps } from "./cases.ts";
+import { harmedCases, harmedSweeps } from "./harmed-cases.ts";
 import { formatHistory, type History } from "./history.ts";
 import { play } from "./play.ts";
 import { returningCases, returningSweeps } from "./returning-cases.ts";
@@ -10,9 +11,11 @@ async function expectNoViolation(history: History): Promise<void> {
   expect([...violations.keys()], `\n${formatHistory(history)}\n${trace.join("\n")}\n`).toEqual([]);
 }
 
-test.for([...cases, ...verifiedCases, ...returningCases])("%s", ([, history]) => expectNoViolation(history));
+test.for([...cases, ...verifiedCases, ...returningCases, ...harmedCases])("%s", ([, history]) =>
+  expectNoViolation(history),
+);
 
-test.for([...sweeps, ...returningSweeps])("%s", async ([, histories]) => {
+test.for([...sweeps, ...returningSweeps, ...harmedSweeps])("%s", async ([, histories]) => {
   for (const history of histories) await expectNoViolation(history);
 });
 

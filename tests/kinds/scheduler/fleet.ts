@@ -18,7 +18,7 @@ export interface Tree {
 /** One run of a verification. */
 export interface Job {
   readonly request: string;
-  readonly when: "before" | "after";
+  readonly when: "before" | "after" | "again";
   /** Those of its tree when it began. */
   readonly revisions: readonly string[];
   readonly outcome: "passes" | Trouble;
@@ -32,6 +32,10 @@ export interface Member {
   object: Live;
   pods?: { readonly template: string; readonly readyAtMs: number };
   job?: Job | undefined;
+  /** The last Job that has ended, with or without a result. */
+  lastJob?: Job;
+  /** Since when its Jobs have lacked a key. */
+  lacksKeySinceMs?: number | undefined;
   /** The Jobs that have passed or failed, the newest last. */
   readonly results: Job[];
 }
@@ -96,7 +100,7 @@ export class Fleet {
   }
 
   endJob(member: Member, job: Job): void {
-    member.job = undefined;
+    [member.job, member.lastJob] = [undefined, job];
     if (job.outcome !== "has no result") member.results.push({ ...job, endMs: this.clock.nowMs });
     for (const each of this.watchers) each.jobEnded?.(member, job);
   }

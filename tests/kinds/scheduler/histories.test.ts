@@ -1,6 +1,7 @@
 /** Plays drawn histories against the scheduler alone. `SLIPWAY_RUNS=1` also prints the trace of each shrunk failure. */
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { drawHarmedHistory } from "./draw-harmed.ts";
 import { drawHistory } from "./draw-history.ts";
 import { drawReturningHistory } from "./draw-returning.ts";
 import { drawVerifiedHistory } from "./draw-verified.ts";
@@ -17,6 +18,7 @@ const sorts = [
   { title: "without verifications", draw: drawHistory, count: countOf(300, 10_000) },
   { title: "with verifications", draw: drawVerifiedHistory, count: countOf(30, 300) },
   { title: "with returnOnFailure", draw: drawReturningHistory, count: countOf(40, 300) },
+  { title: "with harm that is hard to judge", draw: drawHarmedHistory, count: countOf(40, 300) },
 ];
 
 async function describeFailures(

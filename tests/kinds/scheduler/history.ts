@@ -62,18 +62,25 @@ export type Step =
   /** What each Job of the tree does from now on, for a reason of the tenant's own. Without `job`, the trouble ends. */
   | { readonly do: "trouble"; readonly tree: string; readonly job?: Trouble }
   | { readonly do: "deleteJobs" }
+  /** A harmless edit. The stable revisions lack the `newField`. */
+  | { readonly do: "edit"; readonly tree: string; readonly newField?: boolean }
+  /** What the Jobs of all trees do from now on: they fail without the ingress, and have no result without Prometheus. */
+  | { readonly do: "outage"; readonly job?: Trouble }
   | { readonly do: "hold"; readonly kind: KindName; readonly namespaces: readonly string[] }
   | { readonly do: "window"; readonly namespace: string; readonly opensInMinutes: number }
   /** The leader dies once this many more statuses of definitions have landed. */
   | { readonly do: "newLeader"; readonly afterWrites: number; readonly downSeconds: number }
   | { readonly do: "wait"; readonly seconds: number }
   | { readonly do: "rest" }
+  /** Waits until the tree is ready with the published code, or five minutes. */
+  | { readonly do: "awaitMove"; readonly tree: string }
   /** Waits until a definition is stalled, or five minutes. */
   | { readonly do: "awaitStop" }
   /** These trees are ready, and their members run these versions, inner ones first: `1 0 1`. */
   | { readonly do: "expect"; readonly versions: Readonly<Record<string, string>> };
 
-export const isOwnFailure = (step: Step) => step.do === "trouble" && (step.job === "fails" || step.job === "hangs");
+export const isOwnFailure = (step: Step) =>
+  (step.do === "trouble" || step.do === "outage") && (step.job === "fails" || step.job === "hangs");
 
 export interface History {
   readonly kinds: readonly KindName[];
@@ -86,8 +93,9 @@ export interface History {
   readonly staged?: readonly KindName[];
   readonly waitSeconds?: number;
   readonly minReadySeconds?: number;
+  readonly maxWave?: number;
   /** Whether the kinds have `returnOnFailure`. With `in vain`, a defect that a verification has noticed outlasts its revision. */
-  readonly returns?: true | "in vain";
+  readonly returns?: true | "in vain" | undefined;
   /** Whether the publisher is one that writes no `slipway/release`. */
   readonly isUnannotated?: boolean;
   readonly timing?: Partial<Timing>;

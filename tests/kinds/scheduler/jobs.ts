@@ -19,7 +19,7 @@ interface Occasion {
   readonly jobMs: number;
 }
 
-const repeatMs = 30_000;
+const [repeatMs, lackOfKeyMs] = [30_000, 60_000];
 const idOf = ({ when, subject }: VerificationRequest) => `${when} ${idOfTreeState(subject)}`;
 
 /** Returns what the status is to say, and the time of the next pass, or 0. */
@@ -34,9 +34,10 @@ export function tendJob(member: Member, occasion: Occasion): { verifications: Ve
   const { job } = member;
   if (request !== undefined && job !== undefined && job.endMs <= nowMs) {
     const failure = job.outcome === "passes" ? undefined : `it ${job.outcome}`;
+    const cannotStart = member.lacksKeySinceMs !== undefined || undefined;
     stored =
       job.outcome === "has no result"
-        ? { ...stored, postponed: { why: "its Job is gone", untilMs: nowMs + repeatMs } }
+        ? { ...stored, postponed: { why: "its Job is gone", untilMs: nowMs + repeatMs, cannotStart } }
         : withVerificationResult(stored, request.when, { ...request.subject, failure, endMs: nowMs });
     const hasDefect = Object.values(member.tree.codes).some((each) => defectOf(each, member.tree));
     if (fleet.history.returns === "in vain" && job.outcome === "fails" && hasDefect) member.tree.trouble = "fails";
@@ -50,13 +51,20 @@ export function tendJob(member: Member, occasion: Occasion): { verifications: Ve
 }
 
 function startJob(member: Member, request: VerificationRequest, occasion: Occasion): Job {
-  const [outcome, startMs] = [outcomeOf(member, occasion), occasion.fleet.clock.nowMs];
+  const [found, startMs] = [outcomeOf(member, occasion), occasion.fleet.clock.nowMs];
+  member.lacksKeySinceMs = found === "lacks a key" ? (member.lacksKeySinceMs ?? startMs) : undefined;
+  const hasPassed = member.results.findLast(({ when }) => when === "before")?.outcome === "passes";
+  const isOverdue = request.when !== "before" && hasPassed && startMs >= (member.lacksKeySinceMs ?? 0) + lackOfKeyMs;
+  // Before a move, a Job that could not start is tried in the form of the new revision.
+  const hasNewForm = request.when === "before" && member.lastJob?.outcome === "has no result";
+  const withoutKey = isOverdue ? "fails" : hasNewForm ? "passes" : "has no result";
+  const outcome = found === "lacks a key" ? withoutKey : found;
   const endMs = startMs + (outcome === "hangs" ? deadlineSeconds * 1000 : occasion.jobMs);
   return { request: idOf(request), when: request.when, revisions: revisionsOf(member.tree), outcome, startMs, endMs };
 }
 
 /** A verification notices the defects of its instance, and of those that it nests. */
-function outcomeOf(member: Member, { fleet, code, latest }: Occasion): Job["outcome"] {
+function outcomeOf(member: Member, { fleet, code, latest }: Occasion): Job["outcome"] | "lacks a key" {
   const { tree, kind } = member;
   if (tree.trouble !== undefined) return tree.trouble;
   if (typeof (code.verifier ?? latest.verifier) !== "number") return "fails";
@@ -64,7 +72,10 @@ function outcomeOf(member: Member, { fleet, code, latest }: Occasion): Job["outc
     const upMs = fleet.clock.nowMs - (each.pods?.readyAtMs ?? Infinity);
     const defect = defectOf(tree.codes[each.kind], tree);
     if (upMs < 0 || (defect === "leaks" && upMs >= leakSeconds * 1000)) return "fails";
-    if (defect !== undefined && defect !== "leaks") return defect;
+    const hasRun = member.results.some(({ startMs }) => startMs >= (each.pods?.readyAtMs ?? 0));
+    if (defect === "flickers" && (tree.hasOption || hasRun)) return "fails";
+    if (defect === "renames") return "lacks a key";
+    if (defect === "fails" || defect === "hangs") return defect;
   }
   return "passes";
 }

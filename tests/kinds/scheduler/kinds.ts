@@ -29,8 +29,11 @@ export interface Code {
   readonly verifier?: number | "broken";
   /** A field of the pods that only the trees with `hasOption` get. @default 0 */
   readonly option?: number;
-  /** The pods stay ready, and only a verification notices. Pods whose code `leaks` work for `leakSeconds`. */
-  readonly defect?: "fails" | "hangs" | "leaks";
+  /**
+   * The pods stay ready, and only a verification notices. Pods whose code `leaks` work for `leakSeconds`. Code that
+   * `flickers` passes its first run by luck, except in the trees with `hasOption`. Code that `renames` a key keeps the Job from starting.
+   */
+  readonly defect?: "fails" | "hangs" | "leaks" | "flickers" | "renames";
   /** Whether the defect is in the option. */
   readonly needsOption?: boolean;
   /** Whether the way back from it is not safe. */

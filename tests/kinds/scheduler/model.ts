@@ -3,6 +3,7 @@ import { RevisionEffects } from "../../../packages/kinds/src/controller/releases
 import { definitionStatusOf, isLatestWithdrawn } from "../../../packages/kinds/src/definition/definition-status.ts";
 import type { KindDefinition } from "../../../packages/kinds/src/definition/kind-definition.ts";
 import { formatKey, instanceLabel } from "../../../packages/kinds/src/definition/names.ts";
+import { endOfWaitFor } from "../../../packages/kinds/src/operations/end-of-wait.ts";
 import type { VerificationRequest } from "../../../packages/kinds/src/record/verifications.ts";
 import { arrivesTooEarly } from "../../../packages/kinds/src/release/decide/arrival.ts";
 import { assignedRevisionOf } from "../../../packages/kinds/src/release/decide/assignment.ts";
@@ -12,6 +13,7 @@ import { type TreeView, treeViewOf } from "../../../packages/kinds/src/release/d
 import { type KindStatusWrite, statusWritesOf } from "../../../packages/kinds/src/release/statuses.ts";
 import { type RolloutInstance, rolloutInstanceOf } from "../../../packages/kinds/src/release/stored/instance.ts";
 import type { KindFacts } from "../../../packages/kinds/src/release/stored/kind.ts";
+import { stateOf } from "../../../packages/kinds/src/release/stored/report.ts";
 import { revisionAssignmentOf } from "../../../packages/kinds/src/release/stored/revisions.ts";
 import type { Live } from "../support/live.ts";
 import type { KindInput, Leader, Write } from "./seam.ts";
@@ -24,6 +26,13 @@ export function acceptedRevisionOf(definition: Live, published: string, all: rea
   return arrivesTooEarly(definition as KindDefinition, all as KindDefinition[])
     ? definition.status.revision
     : published;
+}
+
+/** The exit code of a command that follows the definition, or `undefined` while it waits. */
+export function exitCodeAt(definition: Live): 0 | 1 | undefined {
+  const [{ state }, { missing, awaitsResult }] = [stateOf(definition), endOfWaitFor(definition, undefined)];
+  if (state === "stalled") return 1;
+  return state !== "ready" || awaitsResult ? undefined : missing.length > 0 ? 1 : 0;
 }
 
 export function newLeader(): Leader {
@@ -62,8 +71,15 @@ export function newLeader(): Leader {
           nowMs,
           informedMs,
           findNamespace,
-          wayBackOf: ([{ kind, instance }]) =>
-            inputOf(kind.name).hasMigrated(instance.key) ? { why: "it has migrated" } : "safe",
+          wayBackOf([
+            {
+              kind,
+              instance: { key, specId },
+            },
+          ]) {
+            if (inputOf(kind.name).hasMigrated(key)) return { why: "it has migrated" };
+            return inputOf(kind.name).usesNewField(key) ? { why: "it sets a new field", specId } : "safe";
+          },
           hasSeen: ({ kind, instance }) => inputOf(kind.name).hasSeen(instance.key),
         });
         const check = all.map(({ step }) => step).find((step) => step.do === "check");

@@ -2,20 +2,22 @@
 import { runCommand } from "./commands.ts";
 import { Controller } from "./controller.ts";
 import { endingOf } from "./ending.ts";
-import { Fleet } from "./fleet.ts";
+import { Fleet, type Tree } from "./fleet.ts";
 import type { History, Step } from "./history.ts";
 import { judgeCommits } from "./judge/commits.ts";
 import { judgeDamage } from "./judge/damage.ts";
+import { judgeExits } from "./judge/exits.ts";
 import { judgeGates } from "./judge/gates.ts";
 import { judgeProgress } from "./judge/progress.ts";
 import { judgeProofs } from "./judge/proofs.ts";
 import { judgeReturns } from "./judge/returns.ts";
 import type { Fail, Judge, Rule } from "./judge/rule.ts";
+import { judgeStops } from "./judge/stops.ts";
 import { deadlineSeconds, firstCodes } from "./kinds.ts";
 import { publish, setHold } from "./publisher.ts";
-import { addStore, deleteJobs, order, setPaused, setTrouble } from "./tenant.ts";
+import { addStore, deleteJobs, edit, order, setPaused, setTrouble } from "./tenant.ts";
 import { tracerOf } from "./trace.ts";
-import { describeTree, gateOf, is, isSeen, isWithdrawn, publishedOf, revisionsOf, rootOf, says } from "./view.ts";
+import { describeTree, gateOf, is, isSeen, isWithdrawn, publishedOf, revisionsOf, rootOf, runs, says } from "./view.ts";
 
 export interface Verdict {
   /** The first fact against each rule. */
@@ -87,9 +89,16 @@ class Play implements Verdict {
     for (const each of fleet.history.trees) order(fleet, each);
     await fleet.clock.pass(980_000);
     this.trace.length = 0;
-    this.#judges = [judgeDamage, judgeGates, judgeProgress, judgeCommits, judgeProofs, judgeReturns].map((judge) =>
-      judge(fleet, this.fail),
-    );
+    this.#judges = [
+      judgeDamage,
+      judgeGates,
+      judgeProgress,
+      judgeCommits,
+      judgeProofs,
+      judgeReturns,
+      judgeStops,
+      judgeExits,
+    ].map((judge) => judge(fleet, this.fail));
     for (const each of [tracerOf(fleet), ...this.#judges]) fleet.watchers.add(each);
   }
 
@@ -97,7 +106,7 @@ class Play implements Verdict {
     const [fleet, { do: verb, ...details }] = [this.#fleet, step];
     const tree = "tree" in step ? fleet.trees.get(step.tree) : undefined;
     fleet.log(`${verb.toUpperCase()} ${JSON.stringify(details).slice(1, -1).replaceAll('"', "")}`);
-    for (const judge of this.#judges) judge.before?.(step);
+    if (step.do !== "awaitMove") for (const judge of this.#judges) judge.before?.(step);
     switch (step.do) {
       case "commit":
         return publish(fleet, step, async () => step.meanwhile && this.#take(step.meanwhile));
@@ -112,6 +121,11 @@ class Play implements Verdict {
         return fleet.deleteTree(step.tree);
       case "trouble":
         return tree && setTrouble(tree, step.job);
+      case "edit":
+        return tree && edit(fleet, tree, step.newField);
+      case "outage":
+        for (const each of fleet.trees.values()) setTrouble(each, step.job);
+        return;
       case "deleteJobs":
         return deleteJobs(fleet);
       case "hold":
@@ -124,6 +138,8 @@ class Play implements Verdict {
         return fleet.clock.pass(step.seconds * 1000);
       case "rest":
         return this.#rest();
+      case "awaitMove":
+        return this.#untilMoved(tree);
       case "awaitStop":
         return this.#untilStopped();
       case "expect":
@@ -141,6 +157,16 @@ class Play implements Verdict {
       400,
       () => clock.nowMs >= endMs || [...definitions.values()].some((each) => is("Stalled", each) && isSeen(each)),
     );
+  }
+
+  #untilMoved(tree: Tree | undefined): Promise<void> {
+    const [fleet, endMs] = [this.#fleet, this.#fleet.clock.nowMs + 300_000];
+    const hasMoved = () =>
+      tree !== undefined &&
+      [...tree.members.values()].every(
+        ({ kind, object }) => runs(object) === publishedOf(fleet.definitionOf(kind)) && is("Ready", object),
+      );
+    return this.#until(400, () => fleet.clock.nowMs >= endMs || hasMoved());
   }
 
   #untilSeen(): Promise<void> {

@@ -69,7 +69,7 @@ function deliver(fleet: Fleet, kind: KindName, config: Code, release: string | u
 
 function emptyDefinition(
   kind: KindName,
-  { history: { staged, waitSeconds, minReadySeconds = 0, returns } }: Fleet,
+  { history: { staged, waitSeconds, minReadySeconds = 0, maxWave, returns } }: Fleet,
 ): Live {
   const stages = [
     { namespaceSelector: "tier=lab", ...(waitSeconds && { waitSeconds }) },
@@ -87,6 +87,7 @@ function emptyDefinition(
         progressDeadlineSeconds: deadlineSeconds,
         minReadySeconds,
         hold: [],
+        ...(maxWave && { maxWave }),
         ...(returns && { returnOnFailure: true }),
         ...(staged?.includes(kind) && { stages }),
       },

@@ -29,6 +29,7 @@ export interface KindInput extends StoredKind {
   hasSeen(key: string): boolean;
   /** Whether a render of the way back would find a migration in the instance's tree. */
   hasMigrated(key: string): boolean;
+  usesNewField(key: string): boolean;
 }
 
 export type Namespaces = (name: string) => Pick<Live["metadata"], "labels" | "annotations">;

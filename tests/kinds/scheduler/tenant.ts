@@ -36,6 +36,12 @@ export function addStore(fleet: Fleet, tree: Tree): void {
   if (root.spec.lacksStore) fleet.storeInstance(tree, tree.kind, { ...root, metadata, spec: { lacksStore: false } });
 }
 
+export function edit(fleet: Fleet, tree: Tree, newField = false): void {
+  const root = rootOf(tree);
+  const metadata = { ...root.metadata, generation: (root.metadata.generation ?? 0) + 1 };
+  fleet.storeInstance(tree, tree.kind, { ...root, metadata, spec: { ...root.spec, newField } });
+}
+
 export function setTrouble(tree: Tree, trouble: Trouble | undefined): void {
   tree.trouble = trouble;
 }

@@ -18,7 +18,7 @@ import {
 import { acceptedRevisionOf, newLeader } from "./model.ts";
 import { passOver } from "./pass.ts";
 import type { KindInput, Namespaces, StoredKind, Write } from "./seam.ts";
-import { hasMigrated, publishedOf, runs } from "./view.ts";
+import { hasMigrated, publishedOf, runs, usesNewField } from "./view.ts";
 
 export class Term implements Watcher {
   readonly #fleet: Fleet;
@@ -171,6 +171,7 @@ export class Term implements Watcher {
       instances: fleet.membersOf(kind).map(({ object }) => object),
       check: (keys) => check(fleet, kind, fleet.codeOf(revision), keys),
       hasMigrated: (key) => hasMigrated(fleet.trees.get(key), fleet),
+      usesNewField: (key) => usesNewField(fleet.trees.get(key)),
       hasSeen: (key) => {
         const member = fleet.trees.get(key)?.members.get(kind) as Member;
         const others = [...member.tree.members.values()].map(({ object }) => object);

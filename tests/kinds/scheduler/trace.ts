@@ -16,7 +16,9 @@ export function tracerOf(fleet: Fleet): Watcher {
       if (showsStatus) fleet.log(`  ${kind} stores ${JSON.stringify(after.status?.rollout)}`);
     },
     jobEnded({ tree, kind }, { when, outcome }) {
-      fleet.log(`    ${tree.key} verifies its ${kind} ${when} a move, and that ${outcome}`);
+      fleet.log(
+        `    ${tree.key} verifies its ${kind} ${when === "again" ? "after a stop" : `${when} a move`}, and that ${outcome}`,
+      );
     },
     instanceChanged({ tree, object }, before) {
       if (stateOf(before) !== stateOf(object)) fleet.log(`    ${tree.key} ${stateOf(object)}`);

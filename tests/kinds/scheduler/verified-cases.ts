@@ -35,6 +35,11 @@ export const verifiedCases = Object.entries<History>({
     ...watched,
     steps: [app(1), wait(30), trouble(0, "has no result"), ...rests(1, 0, 0), trouble(0), ...rests(1, 1, 1)],
   },
+  "a stage goes on without a tree whose run has no result, once another has passed at the end of the wait": {
+    ...watched,
+    trees: [...orders("App", 2), { tree: "lab/u", kind: "App" }],
+    steps: [app(1), wait(30), { do: "trouble", tree: "lab/u", job: "has no result" }, app(2), ...rests(2, 2)],
+  },
   "a deleted Job proves nothing": {
     ...apps,
     steps: [app(1, fails), wait(6), { do: "deleteJobs" }, ...rests(0, 1, 0)],

@@ -43,12 +43,13 @@ export function verifiersOf({ members, codes }: Tree): Member[] {
 /** Whether its verification passed before a move, and has failed ever since. */
 export function hasRegressed({ results }: Member): boolean {
   const passed = results.findLastIndex(({ outcome }) => outcome === "passes");
-  return passed >= 0 && passed < results.length - 1 && results.slice(passed + 1).every(({ when }) => when === "after");
+  const since = results.slice(passed + 1).map(({ when }) => when);
+  return passed >= 0 && since.includes("after") && !since.includes("before");
 }
 
 export function hasFailedAfterMove(tree: Tree): boolean {
   return verifiersOf(tree).some(
-    ({ results }) => results.at(-1)?.when === "after" && results.at(-1)?.outcome !== "passes",
+    ({ results }) => (results.at(-1)?.when ?? "before") !== "before" && results.at(-1)?.outcome !== "passes",
   );
 }
 
@@ -73,6 +74,9 @@ export function membersAhead(tree: Tree | undefined, fleet: Fleet): Member[] {
     ({ kind, object }) => ![undefined, stableOf(fleet.definitionOf(kind))].includes(runs(object)),
   );
 }
+
+/** Whether its tenant has set a field that only the new code has. */
+export const usesNewField = (tree: Tree | undefined) => tree !== undefined && rootOf(tree).spec.newField === true;
 
 export const hasMigrated = (tree: Tree | undefined, fleet: Fleet) =>
   membersAhead(tree, fleet).some(({ kind }) => tree?.codes[kind]?.migrates);

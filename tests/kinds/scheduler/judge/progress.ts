@@ -36,6 +36,7 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
   /** The trees that somebody has skipped since all kinds last got new code. */
   const skipped = new Set<string>();
   let wasPaused = false;
+  let hadOutage = false;
   /** Whether Store and Shop have learned one protocol in two releases, so that each needs the other. */
   let isFixedApart = false;
 
@@ -59,7 +60,7 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
   function mayStop(): boolean {
     const members = trees().flatMap(verifiersOf);
     // reference/verifications.md: "One that passed before and fails afterwards stops the release."
-    if (members.some(hasRegressed)) return true;
+    if (hadOutage || members.some(hasRegressed)) return true;
     // reference/return-on-failure.md: "The release stays stopped until a person acts."
     const hadRegressed = (each: Member) =>
       each.results.some((_, index) => hasRegressed({ ...each, results: each.results.slice(0, index) }));
@@ -133,6 +134,7 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
   return {
     before(step) {
       if (step.do === "delete" || step.do === "pauseTree" || step.do === "hold") hasLostTree ||= isUnderWay(fleet);
+      hadOutage ||= step.do === "outage" && step.job === "fails";
       if (step.do !== "commit") return;
       const [codes, news] = [{ ...publishedCodes(fleet), ...step.codes }, changedBy(step, fleet)];
       const [unchanged] = (["Store", "Shop"] as const).filter((kind) => !news.includes(kind));

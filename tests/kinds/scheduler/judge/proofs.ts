@@ -85,8 +85,20 @@ export function judgeProofs(fleet: Fleet, fail: Fail): Judge {
   function judgeWatch(kind: KindName, { moves, disturbed }: Trial, event: string): void {
     const watched = moves.filter(({ tree }) => tree.namespace === "lab" && isStaged(kind, tree));
     const endMs = (watched[0]?.atMs ?? 0) + (waitSeconds - 1) * 1000;
+    const hasRun = (each: Member) => (lastOf(each)?.endMs ?? 0) >= endMs;
+    const hasPassedElsewhere = (each: Member) =>
+      fleet
+        .membersOf(each.kind)
+        .some(
+          (other) =>
+            other.tree.namespace === "lab" &&
+            other.results.some((job) => job.outcome === "passes" && job.endMs >= endMs),
+        );
+    // reference/verifications.md: "its stage waits until some instance has passed"
+    const isMissed = (each: Member) =>
+      !hasRun(each) && !(each.lastJob?.outcome === "has no result" && hasPassedElsewhere(each));
     for (const { tree, wasSound } of waitSeconds > 0 ? watched : [])
-      if (wasSound && !disturbed.has(tree) && verifiersOf(tree).some((each) => (lastOf(each)?.endMs ?? 0) < endMs))
+      if (wasSound && !disturbed.has(tree) && verifiersOf(tree).some(isMissed))
         fail("verifications run when they are due", `${event}, and ${tree.key} has not run all at the end of the wait`);
   }
 
@@ -151,6 +163,8 @@ export function judgeProofs(fleet: Fleet, fail: Fail): Judge {
       const tree = "tree" in step ? fleet.trees.get(step.tree) : undefined;
       // reference/verifications.md: "After a tenant's edit, the failure counts only"
       if (tree !== undefined) for (const { disturbed } of trials.values()) disturbed.add(tree);
+      if (step.do === "outage")
+        for (const { disturbed } of trials.values()) for (const each of fleet.trees.values()) disturbed.add(each);
     },
     accepted({ do: verb, now }) {
       // reference/verifications.md: "goes on without that verification"
@@ -190,11 +204,13 @@ export function judgeProofs(fleet: Fleet, fail: Fail): Judge {
     jobEnded({ kind, tree, results, pods }, { when, revisions, startMs, outcome }) {
       if (outcome === "passes") passedMs.set(kind, fleet.clock.nowMs);
       const subject = `the ${kind} of ${describeTree(tree)}`;
-      if (when === "after" && startMs < (pods?.readyAtMs ?? 0) + (minReadySeconds - 1) * 1000)
+      if (when !== "before" && startMs < (pods?.readyAtMs ?? 0) + (minReadySeconds - 1) * 1000)
         fail("verifications run when they are due", `${subject} has not been ready for minReadySeconds`);
-      // One after a move, one at the end of a wait, and one before the next move, for each release that the tree is in.
+      // One after a move, one at the end of a wait, and one before the next move, for each release that the tree is in. A stop adds two.
       const repeats = results.filter((each) => each.startMs >= steppedMs && `${each.revisions}` === `${revisions}`);
-      if (repeats.length > 4) fail("no verification runs without end", `${subject} has ${repeats.length} results`);
+      const afterStop = repeats.filter((each) => each.when === "again").length;
+      if (repeats.length - afterStop > 4 || afterStop > 4)
+        fail("no verification runs without end", `${subject} has ${repeats.length} results`);
     },
   };
 }

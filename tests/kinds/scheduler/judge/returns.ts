@@ -17,6 +17,7 @@ import {
   rootOf,
   runs,
   stableOf,
+  usesNewField,
   verifiersOf,
   withdrawnOf,
 } from "../view.ts";
@@ -69,7 +70,8 @@ export function judgeReturns(fleet: Fleet, fail: Fail): Judge {
 
   return {
     before(step) {
-      if ("tree" in step) mayReturn.delete(fleet.trees.get(step.tree) as Tree);
+      // reference/return-on-failure.md: "it returns with its edit"
+      if ("tree" in step && step.do !== "edit") mayReturn.delete(fleet.trees.get(step.tree) as Tree);
       if (step.do === "commit" || step.do === "undo" || step.do === "hold") mayReturn.clear();
       if (step.do !== "resume") return;
       for (const key of step.skip ?? []) skipped.add(key);
@@ -93,6 +95,7 @@ export function judgeReturns(fleet: Fleet, fail: Fail): Judge {
         if (revision === stable) judgeReturn(kind, tree, former);
         else judgeMove(kind, tree, revision);
       }
+      // A tree that stays ready and fails no verification is not harmed, so it never returns.
       if (isBroken(tree) || hasFailedAfterMove(tree) || is("Stalled", rootOf(tree))) harmed.add(tree);
       for (const [each, waiting] of owed) if (isLatest(each, tree) && hasPassedAll(tree)) waiting.delete(tree);
     },
@@ -104,6 +107,13 @@ export function judgeReturns(fleet: Fleet, fail: Fail): Judge {
           definitions.length > 0 && definitions.every((each) => together.includes(runs(each)) && !isWithdrawn(each));
         // A pause can leave a tree halfway through its turn, and no stop follows.
         if (definitions.some((each) => gateOf(each) === "Paused")) continue;
+        // reference/return-on-failure.md: "sets a field that the stable revision lacks"
+        if (usesNewField(tree)) continue;
+        // reference/releases.md: "A failure after a tenant's edit counts until another instance of the stage has passed."
+        if (rootOf(tree).metadata.generation !== 1 && !definitions.some((each) => is("Stalled", each))) continue;
+        // reference/return-on-failure.md: "only if the instance that returned last works again"
+        const hasNotHelped = (each: Tree) => verifiersOf(each).some(({ lastJob }) => lastJob?.outcome !== "passes");
+        if (!isBroken(tree) && [...owed.values()].some((trees) => [...trees].some(hasNotHelped))) continue;
         // reference/return-on-failure.md: "returns to the stable revisions without a command"
         if (isOneRelease && fails(tree) && !isLeftOut(tree, fleet) && !hasMigrated(tree, fleet))
           fail("a harmed tree returns", describeTree(tree));
