@@ -46,6 +46,15 @@ type Postponement = {
   readonly isBrief?: boolean | undefined;
   /** Whether the pod was refused or could not start, for another reason than a lack of room. */
   readonly cannotStart?: boolean | undefined;
+  readonly lack?: Lack | undefined;
+};
+
+/** An unbroken series of tries after a move, each of which has lacked a key, a Secret, a ConfigMap or an account. */
+export type Lack = {
+  /** The revisions that the tree has run meanwhile. */
+  readonly revisions: string;
+  /** From when on another such try is a failure, in milliseconds since 1970. */
+  readonly untilMs: number;
 };
 
 export type VerificationResult = VerifiedTreeState & {

@@ -29,11 +29,13 @@ import { isProvisionalRender } from "../render/extent.ts";
 import { describeRequestError } from "../status/refusals.ts";
 import { briefFaultMs, type ChildWait, diagnoseAfterMs, jobStopGraceMs } from "../timing.ts";
 import { type ActionStep, stepsOfAction } from "./action-steps.ts";
+import { lackAfterTry } from "./missing-inputs.ts";
 import { advanceNestedAction } from "./nested-action.ts";
-import { type ActionStepWait, limitVerification } from "./verification-limits.ts";
+import { exitsWithoutResult } from "./no-result.ts";
+import { type ActionStepWait, limitVerification, withoutResult } from "./verification-limits.ts";
 
 /** A run that has ended in this pass. */
-export interface EndedRun extends Pick<ActionStepWait, "repeatInMs" | "obstacle"> {
+export interface EndedRun extends Pick<ActionStepWait, "repeatInMs" | "obstacle" | "lack"> {
   readonly run: RecordedActionRun;
   readonly failure: string | undefined;
 }
@@ -86,10 +88,10 @@ export class ActionRunner {
    * @param wait has `repeatInMs` if the run has no result. A run that a release has asked for then leaves no trace.
    */
   async end(run: RecordedActionRun, failure?: string, wait?: ActionStepWait): Promise<undefined> {
-    const { repeatInMs, obstacle } = wait ?? {};
+    const { repeatInMs, obstacle, lack } = wait ?? {};
     const { kind } = this.#context;
     const message = failure && this.#storable(failure);
-    this.ended.push({ run, failure: message, repeatInMs, obstacle });
+    this.ended.push({ run, failure: message, repeatInMs, obstacle, lack });
     if (repeatInMs !== undefined && isRequestedByRelease(run)) return this.endVerification();
     const state = message === undefined ? "Succeeded" : "Failed";
     await this.#save({ ...run, state, message, completionTime: this.#now() });
@@ -122,19 +124,29 @@ export class ActionRunner {
     for (let run = this.running; run !== undefined; run = this.running) {
       const [key, ...steps] = run.steps ?? [];
       let wait = key === undefined ? undefined : await this.#advanceStep(run, key as ObjectKey, given); // it is only compared
-      if (wait !== undefined && isVerification(run.action))
-        wait = limitVerification(
-          wait,
-          this.#sinceMs(run.startTime),
-          this.#context.kind.deadlineMs,
-          this.#context.host.now(),
-        );
+      if (wait !== undefined && isVerification(run.action)) wait = await this.#judgeVerification(run, wait);
       this.#wait = wait;
       if (wait?.hasFailed === false) return wait;
       if (wait !== undefined || steps.length === 0) await this.end(run, wait?.message, wait);
       else await this.#save({ ...run, steps, isStarted: undefined, isRenamed: undefined });
     }
     return undefined;
+  }
+
+  /** Decides whether a verification that has not passed goes on, has failed, or is repeated. */
+  async #judgeVerification(run: RecordedActionRun, found: ActionStepWait): Promise<ActionStepWait> {
+    const { kind, host } = this.#context;
+    const wait = limitVerification(found, this.#sinceMs(run.startTime), kind.deadlineMs, host.now());
+    const { live, message, cause } = wait;
+    if (!wait.hasFailed) return wait;
+    if (wait.repeatInMs === undefined) {
+      const hasNoResult = live !== undefined && (await exitsWithoutResult(live, !found.hasFailed, kind.options));
+      return hasNoResult ? withoutResult(found) : wait;
+    }
+    const lacks = wait.obstacle === "fault" && cause?.fault === "missing" && isRequestedByRelease(run);
+    const lack = lacks ? lackAfterTry(run.action, this.#context) : undefined;
+    if (lack === undefined || host.now().getTime() < lack.untilMs) return { ...wait, lack };
+    return { live, hasFailed: true, message: `it has not been able to start for a minute: ${message}` };
   }
 
   async #advanceStep(

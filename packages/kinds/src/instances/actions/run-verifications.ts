@@ -69,7 +69,7 @@ export class VerificationRunner {
   }
 
   #afterRun(stored: Verification, ended: EndedRun): Verification {
-    const { run, failure, repeatInMs, obstacle } = ended;
+    const { run, failure, repeatInMs, obstacle, lack } = ended;
     const [request, nowMs] = [this.#request, this.#context.host.now().getTime()];
     if (request === undefined || !isRequestedByRelease(run)) return this.#afterRunByHand(stored, ended);
     if (repeatInMs === undefined)
@@ -78,7 +78,8 @@ export class VerificationRunner {
     // A registry or a webhook may fail for a moment, so a second run follows before the release comes to rest.
     const delayMs = cannotStart && stored.postponed === undefined ? diagnoseAfterMs : repeatInMs;
     const isBrief = delayMs <= diagnoseAfterMs;
-    return { ...stored, postponed: { why: failure ?? "", untilMs: nowMs + delayMs, isBrief, cannotStart } };
+    const untilMs = Math.min(nowMs + delayMs, lack?.untilMs ?? Infinity);
+    return { ...stored, postponed: { why: failure ?? "", untilMs, isBrief, cannotStart, lack } };
   }
 
   /** A failure by hand counts while a release answers for the tree. A pass proves nothing, but it lets the release try again. */

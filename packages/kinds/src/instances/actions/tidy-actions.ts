@@ -49,7 +49,7 @@ export async function tidyActions(
     } else if (deletePoliciesOf(live).includes(hasSucceeded ? "hook-succeeded" : "hook-failed")) {
       if (!isRequiredByPods(key, cached)) await remove(live);
     } else if (isJob(ref)) {
-      // A restore drops the status, and Kubernetes would start the Job again before any controller sees it.
+      // A finished Job is suspended. A restore drops its status, and Kubernetes would start it again before any controller sees it.
       if (memberAt(live, "spec", "suspend") !== true)
         await objects.patch(live, [...metadataPatch(live, {}), { op: "add", path: "/spec/suspend", value: true }]);
       const job = objects.at(key);

@@ -2,6 +2,7 @@
 
 import { memberAt, numberAt, textAt } from "@slipway/objects";
 import { isRefusedPod, type PodFault } from "@slipway/objects/facts";
+import type { Lack } from "../../record/verifications.ts";
 import { type ChildWait, diagnoseAfterMs } from "../timing.ts";
 
 /** What a step of an action waits for, or why it has failed. */
@@ -10,9 +11,11 @@ export interface ActionStepWait extends ChildWait {
   readonly repeatInMs?: number | undefined;
   /** What keeps the step from starting. Unlike a lack of `room`, a `fault` does not pass by itself. */
   readonly obstacle?: "room" | "fault" | undefined;
+  /** Present if the run is one of a series of tries that ends in a failure. */
+  readonly lack?: Lack | undefined;
 }
 
-/** When a run that could not start is repeated, in milliseconds. */
+/** When a run that has had no result is repeated, in milliseconds. */
 const repeatInMs = 30_000;
 
 interface Obstacle {
@@ -43,6 +46,11 @@ export function limitVerification(wait: ActionStepWait, runMs: number, deadlineM
   if (leftMs > 0) return { ...wait, recheckMs: Math.min(wait.recheckMs ?? lookMs, lookMs, leftMs) };
   if (live === undefined) return { ...wait, hasFailed: true, repeatInMs };
   return { live, hasFailed: true, message: `it has not finished within ${deadlineMs / 1000} seconds: ${message}` };
+}
+
+/** Ends a run that has said that it cannot judge. It is repeated like one that lacks room. */
+export function withoutResult(wait: ActionStepWait): ActionStepWait {
+  return { ...wait, hasFailed: true, obstacle: "room", repeatInMs };
 }
 
 /** A Job's status does not say why it has no running pod. The wait has that cause from the pod, or from an Event. */
