@@ -5,6 +5,7 @@ export { deleteObject, updateObject } from "./apply/apply-change.ts";
 export { classesOf, noteAbsentClasses } from "./consequences/absent-classes.ts";
 export { imageChangeBetween } from "./consequences/changed-images.ts";
 export type { Comparison, Consequence } from "./consequences/consequence.ts";
+export { isOnlyAddedSecret } from "./consequences/dropped-secrets.ts";
 export { findConsequences, type ListIn, readClaims } from "./consequences/find-consequences.ts";
 export { findUnmounted, type Mount, mountsOf, podSpecOf } from "./consequences/mounts.ts";
 export { findRequestChanges, type RequestChange, sumRequests } from "./consequences/requests.ts";

@@ -81,7 +81,12 @@ export type Consequence = { readonly ref: ObjectRef } & (
   | { readonly reason: "RetentionShortened"; readonly policies: readonly string[] }
   | { readonly reason: "DataDeleted" | "DataLeftBehind"; readonly data: string }
   /** `SecretIgnored`: the code still asks for it. Only another render can tell that from `SecretDropped`. */
-  | { readonly reason: "SecretDropped" | "SecretIgnored"; readonly key: string }
+  | {
+      readonly reason: "SecretDropped" | "SecretIgnored";
+      readonly key: string;
+      /** On the way back from a release: whether that has added the value, and replaced none. */
+      readonly wasOnlyAdded?: boolean | undefined;
+    }
   /** A child still has the value, but a container of this workload no longer gets it. `place` names a variable, an option or a file. */
   | { readonly reason: "SecretUnread"; readonly key: string; readonly container: string; readonly place: string }
   /** `workloads` has one entry if the pods are those of one workload. `isSurge`: only an update makes a second pod. */

@@ -1,5 +1,5 @@
 /** A generated value that no child has any more, or that a container no longer gets. What it has encrypted or protected may be out of reach then. */
-import { isSecret, type JsonValue, type KubernetesObject, textMapAt } from "@slipway/objects";
+import { diffObjects, isSecret, type JsonValue, type KubernetesObject, textMapAt } from "@slipway/objects";
 import { refOf } from "@slipway/objects/cluster";
 import { isHook, keyOf } from "@slipway/objects/facts";
 import { decodeBase64, encodeBase64 } from "@slipway/objects/secrets";
@@ -12,8 +12,7 @@ export function findDroppedSecrets({ before, after, secrets = {} }: Comparison):
   const wanted = after.map(contentOf);
   const readers = readersOf(before, after);
   return entries.flatMap(([key, value]): Consequence[] => {
-    const forms = [value, encodeBase64(value), encodeURIComponent(value.toWellFormed())];
-    const has = (content: string): boolean => forms.some((form) => content.includes(form));
+    const has = finderOf(value);
     const holder = wanted.some(has) ? undefined : before.find((each) => has(contentOf(each)));
     if (holder !== undefined) return [{ reason: "SecretDropped", ref: refOf(holder), key }];
     return readers.flatMap(({ container: { workload, name }, had, heirs }): Consequence[] => {
@@ -23,6 +22,32 @@ export function findDroppedSecrets({ before, after, secrets = {} }: Comparison):
       return place === undefined ? [] : [{ reason: "SecretUnread", ref: refOf(workload), key, container: name, place }];
     });
   });
+}
+
+/**
+ * Whether `before` has this generated value merely in addition to what `after` has. It has not if it has the value in place of
+ * another, or lacks a generated value that `after` has, as after a key was renamed. A program may have stored such a password.
+ */
+export function isOnlyAddedSecret(key: string, comparison: Comparison): boolean {
+  const { before, after, secrets = {} } = comparison;
+  const has = finderOf(secrets[key] ?? "");
+  const wanted = new Map(after.map((each) => [keyOf(each), each]));
+  const replacesField = before.some((live) => {
+    const other = wanted.get(keyOf(live));
+    const differences = other === undefined ? [] : diffObjects(live, other, { showSecrets: true });
+    const texts = differences.flatMap((each) => (each.change === "changed" ? textsIn(each.before) : []));
+    return texts.some(has) || (isSecret(live) && texts.map(decodeBase64).some(has));
+  });
+  const replacesInput = readersOf(before, after).some(({ had, heirs }) =>
+    [...had].some(([place, text]) => has(text) && heirs.some((gets) => gets.has(place))),
+  );
+  const dropped = findDroppedSecrets({ ...comparison, before: after, after: before });
+  return !replacesField && !replacesInput && dropped.length === 0;
+}
+
+function finderOf(value: string): (content: string) => boolean {
+  const forms = [value, encodeBase64(value), encodeURIComponent(value.toWellFormed())];
+  return (content) => forms.some((form) => content.includes(form));
 }
 
 /** A container that runs now, with what it gets, and what each container gets that may be its successor. */

@@ -132,6 +132,8 @@ export type TreeReturn = {
   readonly hasReturned?: boolean | undefined;
   /** When its last return began, in milliseconds since 1970. */
   readonly returnedMs?: number | undefined;
+  /** Whether a pod still had a setting of the release when the tree was found to have recovered. */
+  readonly hadRevertedPods?: boolean | undefined;
   /** What had failed. The instances no longer say so once they have returned. */
   readonly harm: Harm;
   /** The revisions that the release had at that time. */

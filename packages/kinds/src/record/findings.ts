@@ -48,7 +48,8 @@ export type Finding = Circumstances &
     | About<"ChildDiffers", "message">
     | About<"Unwanted", "holdsData" | "mayHoldData">
     | About<"NamespaceOutlives", "guards">
-    | About<"StalePods", "sources" | "strategy">
+    /** `reverted` names the sources of which some pod has started with values that were taken back since. */
+    | (About<"StalePods", "sources" | "strategy"> & { readonly reverted?: string })
   );
 
 export type Findings = readonly Finding[];

@@ -28,8 +28,20 @@ export function nextKindHistory(stored: KindDefinition, next: DefinitionStatus, 
     add("stopped", rollout?.stopped?.message);
 
   const [returned, recovered] = [enteringState("returning", before, next), enteringState("recovered", before, next)];
-  if (returned !== "") add("returned", `back to the stable revision: ${returned}`);
-  if (recovered !== "") add("recovered", `works again: ${recovered}`);
+  const addFor = (event: HistoryEntry["event"], fact: string, trees: readonly TreeReturn[]): void => {
+    if (trees.length > 0) add(event, `${fact}: ${listSome(trees.map(({ key }) => key))}`);
+  };
+  addFor("returned", "back to the stable revision", returned);
+  addFor(
+    "recovered",
+    "works again",
+    recovered.filter((each) => !each.hadRevertedPods),
+  );
+  addFor(
+    "recovered",
+    "ready, but a pod keeps a setting of the release",
+    recovered.filter((each) => each.hadRevertedPods),
+  );
   const left = instances - updatedInstances;
   if (isComplete(next) && (isNew || !isComplete(before)))
     add("completed", left > 0 ? `without ${countInstances(left)}` : "");
@@ -47,12 +59,16 @@ function isComplete({ revision = "", completedRevisions = [], rollout }: Definit
   return completedRevisions.at(-1) === revision && rollout?.revision === revision && rollout.isReturn !== true;
 }
 
-/** Names the trees whose returns reach a state with `next`. A kind that joins a release only copies what has happened before. */
-function enteringState(state: TreeReturn["state"], before: DefinitionStatus, next: DefinitionStatus): string {
+/** The trees whose returns reach a state with `next`. A kind that joins a release only copies what has happened before. */
+function enteringState(
+  state: TreeReturn["state"],
+  before: DefinitionStatus,
+  next: DefinitionStatus,
+): readonly TreeReturn[] {
   const [earlier = [], present = []] = [before, next].map(({ rollout }) => rollout?.release?.returns);
   const isNew = ({ kind, key }: TreeReturn): boolean => {
     const known = earlier.find((each) => each.kind === kind && each.key === key);
     return known === undefined ? state === "returning" : known.state !== state;
   };
-  return listSome(present.flatMap((each) => (each.state === state && isNew(each) ? each.key : [])));
+  return present.filter((each) => each.state === state && isNew(each));
 }

@@ -8,6 +8,7 @@ import { keyOf } from "@slipway/objects/facts";
 import { appliedRevisionOf } from "../../instances/cause/pass-cause.ts";
 import type { InstanceController } from "../../instances/instance-controller.ts";
 import { listsAllChildren } from "../../instances/render/extent.ts";
+import { isGeneratedSecretOf } from "../../instances/secrets/generated-secret.ts";
 import { renderWithRevision } from "../../instances/unique/upcoming-values.ts";
 import { activePodsOf, isStuckPod, type PodReader } from "../../instances/workloads/pods.ts";
 import type { PlannedConsequence } from "../../preview/instances/describe-plan.ts";
@@ -17,6 +18,7 @@ import type { FindNestedKind, OpenedKind } from "../../preview/instances/preview
 import type { ReturnPreview } from "../../preview/instances/preview-return.ts";
 import { previewReturn } from "../../preview/instances/preview-return.ts";
 import { runningSecretsAdder } from "../../preview/instances/running-secrets.ts";
+import { instanceAsParent } from "../../record/parent.ts";
 import { runsStable } from "../../release/decide/recovery.ts";
 import type { WayBack } from "../../release/decide/release.ts";
 import type { Member, Tree } from "../../release/decide/trees.ts";
@@ -43,6 +45,11 @@ export async function judgeWayBack(tree: Tree, linked: readonly InstanceControll
         ...(fault && { untilMs }),
       };
     if (earlier.gap !== undefined) throw new Error(earlier.gap);
+    const loser = findLoserOfValues(members, earlier);
+    if (loser !== undefined)
+      return {
+        why: `going back would delete ${shortName(refOf(loser))} with its generated values, so the next try would get others`,
+      };
     const migration = await findMigration(members, earlier);
     if (migration === undefined) return "safe";
     if (migration.activeJob) return { why: `${migration.name} is running, and may be migrating its data`, untilMs };
@@ -54,8 +61,9 @@ export async function judgeWayBack(tree: Tree, linked: readonly InstanceControll
   }
 }
 
-function isTooCostly({ topic, isRefused }: PlannedConsequence): boolean {
-  return topic === "Data" || topic === "Credentials" || isRefused === true;
+/** A value that the release has only added stays in the instance's generated Secret, where the next try finds it. */
+function isTooCostly({ topic, isRefused, wasOnlyAdded }: PlannedConsequence): boolean {
+  return topic === "Data" || (topic === "Credentials" && !wasOnlyAdded) || isRefused === true;
 }
 
 interface LiveMember {
@@ -101,6 +109,36 @@ async function renderEarlier(
   return { previews, forms, gap: previews.find(({ waits }) => waits)?.waits ?? gaps[0] };
 }
 
+function deletedKeysIn(previews: readonly ReturnPreview[]): readonly ObjectKey[] {
+  return previews
+    .flatMap(({ changes }) => changes)
+    .flatMap(({ action, ref }) => (action === "delete" ? formatObjectKey(ref) : []));
+}
+
+/** The members that the way back deletes, and those that they nest. */
+function goingMembers(members: readonly LiveMember[], previews: readonly ReturnPreview[]): readonly Member[] {
+  const keys = deletedKeysIn(previews);
+  const deleted = members.flatMap(({ member, object }) => (keys.includes(keyOf(object)) ? member : []));
+  return members.flatMap(({ member }) =>
+    [member, ...member.ancestors].some((each) => deleted.includes(each)) ? member : [],
+  );
+}
+
+/** A nested instance whose generated Secret would go with it, or with its Namespace. That of a kind with data has no owner, and stays. */
+function findLoserOfValues(members: readonly LiveMember[], { previews }: EarlierRender): KubernetesObject | undefined {
+  const [going, deleted] = [goingMembers(members, previews), deletedKeysIn(previews)];
+  return members.find(({ member, controller: { kind }, object }) => {
+    if (!going.includes(member)) return false;
+    const parent = instanceAsParent(object, kind.name);
+    const secret = kind.children.of(parent).find((each) => isGeneratedSecretOf(parent, each));
+    if (secret === undefined) return false;
+    const { ownerReferences = [], namespace: name = "" } = secret.metadata;
+    return (
+      ownerReferences.length > 0 || deleted.includes(keyOf({ apiVersion: "v1", kind: "Namespace", metadata: { name } }))
+    );
+  })?.object;
+}
+
 /** A migration that has succeeded, or else one that is running. */
 async function findMigration(
   members: readonly LiveMember[],
@@ -109,13 +147,10 @@ async function findMigration(
   const sinceMs = Math.min(
     ...members.flatMap(({ member }) => (runsStable(member) ? [] : (member.instance.change?.move?.atMs ?? []))),
   );
-  const deleted = previews
-    .flatMap(({ changes }) => changes)
-    .flatMap(({ action, ref }) => (action === "delete" ? formatObjectKey(ref) : []));
-  const going = members.flatMap(({ member, object }) => (deleted.includes(keyOf(object)) ? member : []));
+  const going = goingMembers(members, previews);
   const found: PossibleMigration[] = [];
   for (const { member, controller, object } of members.filter((each) => mayHaveMigrated(each.object))) {
-    const goes = [member, ...member.ancestors].some((each) => going.includes(each));
+    const goes = going.includes(member);
     const earlier = forms.get(keyOf(object)) ?? (goes || !runsStable(member) ? [] : undefined);
     if (earlier === undefined) continue;
     const revision = controller.assigned.revisions.get(appliedRevisionOf(object));

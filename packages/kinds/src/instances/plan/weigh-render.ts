@@ -5,6 +5,7 @@ import {
   type Consequence,
   findConsequences,
   hasPruneConsent,
+  isOnlyAddedSecret,
   type Mount,
 } from "@slipway/deploy/engine";
 import { formatObjectKey, type KubernetesObject } from "@slipway/objects";
@@ -86,7 +87,7 @@ export async function findRenderConsequences(
   const costs: JudgedConsequence[] = [];
   for (const found of consequences) {
     if (found.reason === "ClaimUnmounted" && mayBeAddedByOthers(found.mount, prepared, context)) continue;
-    const consequence = await confirm(found, changes, context);
+    const consequence = await confirm(found, comparison, context);
     if (consequence !== undefined) costs.push({ ...consequence, verdict: judge(consequence, facts, context) });
   }
   if (!mayBeReturn(context)) costs.push(...(await findAbandonedNamespaces(objects, asker, context)));
@@ -132,9 +133,10 @@ async function findDeletions(
 /** Adds to a consequence what only this controller knows. Returns `undefined` for a consequence that will not happen. */
 async function confirm(
   found: Consequence,
-  changes: readonly Change[],
+  comparison: Comparison & { readonly changes: readonly Change[] },
   context: PassContext,
 ): Promise<Consequence | undefined> {
+  const { changes } = comparison;
   if (found.reason === "ClaimsScaledAway") {
     // A replaced StatefulSet is deleted with all its pods, and never scaled.
     return changes.some(({ action, target }) => action === "recreate" && target.ref === found.ref) ? undefined : found;
@@ -142,8 +144,11 @@ async function confirm(
   if (found.reason === "SecretUnread") return { ...found, key: keyOfSecretEntry(found.key) };
   if (found.reason !== "SecretDropped") return found;
   const use = await findSecretUse(context, found.key, context.kind);
-  const reason = use === "ignored" ? "SecretIgnored" : "SecretDropped";
-  return use === "derived" ? undefined : { ...found, reason, key: keyOfSecretEntry(found.key) };
+  if (use === "derived") return undefined;
+  const key = keyOfSecretEntry(found.key);
+  if (use === "ignored") return { ...found, reason: "SecretIgnored", key };
+  const wasOnlyAdded = context.preview?.asker === "undo" && isOnlyAddedSecret(found.key, comparison);
+  return { ...found, key, ...(wasOnlyAdded && { wasOnlyAdded }) };
 }
 
 interface Facts extends Pick<Comparison, "before" | "claims"> {

@@ -7,6 +7,7 @@ import { kindsNamespace } from "../../definition/kind-definition.ts";
 import { listSome } from "../../definition/names.ts";
 import type { ReconcileOutcome, StallReason } from "../../definition/outcome.ts";
 import type { Finding, Findings } from "../../record/findings.ts";
+import { describeRestart } from "../../record/stale-pods.ts";
 import { pausedAnnotation } from "../../release/stored/instance.ts";
 
 interface Row<Found> {
@@ -229,11 +230,12 @@ export const findingRows: { readonly [Reason in Finding["reason"]]: Row<Finding 
   StalePods: {
     onlyIfReady: true,
     rises: true,
-    says: ({ child, sources, strategy }) =>
-      `The pods of ${nameOf({ child })} keep the old values of ${sources}, unless they reload mounted files. ` +
-      (strategy === "OnDelete"
-        ? "Delete them, since its update strategy is OnDelete"
-        : `Run ${remedy("RestartPods", `${child.kind.toLowerCase()}/${child.name} -n ${child.namespace}`)}, or have the kind annotate it with ${RESTART_ON_CONFIG_CHANGE}: "true"`),
+    says: ({ child, sources, strategy, reverted }) =>
+      (reverted === undefined
+        ? `The pods of ${nameOf({ child })} keep the old values of ${sources}, unless they reload mounted files. `
+        : `A pod of ${nameOf({ child })} keeps values of ${reverted} that were taken back, unless it reloads mounted files. `) +
+      describeRestart(child, strategy) +
+      (strategy === "" ? `, or have the kind annotate it with ${RESTART_ON_CONFIG_CHANGE}: "true"` : ""),
   },
 };
 

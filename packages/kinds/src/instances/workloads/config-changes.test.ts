@@ -37,7 +37,8 @@ async function play(workload: Target, history: string, by = ["tenant"]) {
   const pod = { metadata: { ownerReferences: [{ uid: "w" }] } };
   const shared = {
     cause: { by: new Set(by), isWholeRender: true },
-    parent: {},
+    parent: { object: {} },
+    revision: { name: "r" },
     host: { now: () => new Date() },
     reader: { list: async () => ({ items: [pod] }) },
   };

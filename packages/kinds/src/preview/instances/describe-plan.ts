@@ -39,6 +39,8 @@ export interface PlannedConsequence {
   readonly text: string;
   /** Whether the change is refused because of this consequence. @default false */
   readonly isRefused?: boolean | undefined;
+  /** Whether an undo takes a generated value from the children that the release has only added. @default false */
+  readonly wasOnlyAdded?: boolean | undefined;
 }
 
 /**
@@ -104,7 +106,14 @@ function describeCost(cost: JudgedConsequence): PlannedConsequence {
     };
   const sentence =
     text === "" || text.startsWith("it ") ? shortName(ref) + text.slice(2) : `${shortName(ref)}: ${text}`;
-  return { topic, reason, text: sentence, ...(verdict === "refused" && { isRefused: true }) };
+  const wasOnlyAdded = cost.reason === "SecretDropped" && cost.wasOnlyAdded;
+  return {
+    topic,
+    reason,
+    text: sentence,
+    ...(verdict === "refused" && { isRefused: true }),
+    ...(wasOnlyAdded && { wasOnlyAdded }),
+  };
 }
 
 /** The names that have a secret in them, each with its masked form. */

@@ -21,7 +21,12 @@ export function followTreeReturn(
   if (entry.state === "stays") return isStopped ? entry : withoutHindrance(entry);
   if (entry.state === "recovered") return entry;
   const round = roundAfterReturn(tree, entry, release);
-  if (round !== undefined && isRoundPassed(round)) return { ...entry, state: "recovered" };
+  if (round !== undefined && isRoundPassed(round))
+    return {
+      ...entry,
+      state: "recovered",
+      ...(tree.some(({ instance }) => instance.revertedPods) && { hadRevertedPods: true }),
+    };
   const isOver =
     round === undefined ? staysDown(tree, entry, release) : verificationsThatAre("open", round).length === 0;
   return isOver ? { ...entry, state: "unrecovered" } : entry;

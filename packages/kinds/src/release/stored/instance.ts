@@ -16,6 +16,7 @@ import type { FailingPod } from "../../record/failing-pod.ts";
 import { failingPodOf } from "../../record/failing-pod.ts";
 import { restoredRecordOf } from "../../record/instance-record.ts";
 import { type RevisionChange, revisionChangeOf, unscaledSpecHashOf } from "../../record/revision-change.ts";
+import { type RevertedPods, revertedPodsOf } from "../../record/stale-pods.ts";
 import { type Verification, verificationsOf } from "../../record/verifications.ts";
 
 /** On an instance: the controller leaves it and its children alone. */
@@ -59,6 +60,8 @@ export interface RolloutInstance {
   readonly hasLostRight?: boolean | undefined;
   /** The pod that crashes or cannot start, if the instance has one. */
   readonly failingPod?: FailingPod | undefined;
+  /** The workloads with a pod that keeps values which were taken back. @default none */
+  readonly revertedPods?: readonly RevertedPods[] | undefined;
   /** Since when `Ready` has been false without a break. */
   readonly unreadySinceMs?: number | undefined;
   /** The id of the instance that nests this one, or has done so. */
@@ -116,6 +119,7 @@ function asReported(instance: KubernetesObject): RolloutInstance {
     readySinceMs: Date.parse(textAt(trueCondition(instance, "Ready"), "lastTransitionTime")) || undefined,
     downSinceMs: downSinceOf(instance),
     failingPod: failingPodOf(instance),
+    revertedPods: revertedPodsOf(instance),
     unreadySinceMs: ready?.status === "False" ? Date.parse(textAt(ready, "lastTransitionTime")) : undefined,
     change,
     action: run && { name: run.action, kind: instance.kind, key: formatKey(metadata) },

@@ -4,6 +4,7 @@ import { byCodeUnit } from "@slipway/objects";
 import { foldTexts } from "@slipway/objects/facts";
 import { listSome } from "../../definition/names.ts";
 import type { TreeReturn } from "../../definition/release-record.ts";
+import { describeRestart } from "../../record/stale-pods.ts";
 import { harmIn } from "../decide/harm.ts";
 import { presentReturnOf } from "../decide/recovery.ts";
 import type { TreeReturns } from "../decide/release.ts";
@@ -15,12 +16,23 @@ export function describeTreeReturn(tree: Tree, { state, hindrance }: TreeReturn)
     case "returning":
       return "is returning to the previous revision by itself";
     case "recovered":
-      return "has returned to the previous revision, and works again";
+      return `has returned to the previous revision, ${describeRevertedPods(tree) ?? "and works again"}`;
     case "unrecovered":
       return `has returned to the previous revision, but ${describeRemainder(tree).replace(/\.$/, "")}`;
     case "stays":
       return `stays on the new revision, because ${hindrance?.why.replace(/\.$/, "")}`;
   }
+}
+
+/** A return takes a setting back in its ConfigMap or Secret, but not in a pod that has read it at its start. */
+function describeRevertedPods(tree: Tree): string | undefined {
+  const sentences = tree
+    .flatMap(({ instance }) => instance.revertedPods ?? [])
+    .map(({ workload, sources, strategy }) => {
+      const fact = `pods of ${workload.kind}/${workload.name} that started during the release still have its values of ${sources}`;
+      return `${fact}, unless they reload mounted files. ${describeRestart(workload, strategy)}`;
+    });
+  return sentences.length === 0 ? undefined : `but ${sentences.join(". Also, ")}`;
 }
 
 function describeRemainder(tree: Tree): string {
