@@ -235,6 +235,7 @@ const long: readonly Row[] = [
     files: ["tests/kinds/**/*.slow.ts", ...without([...kinds, ...embeddedAcceptance])],
     ...built,
   },
+  { name: "traffic-queries", files: ["tests/kinds/starter/traffic-queries.cluster.ts"] },
   { name: "tutorial-dev", files: ["tests/tutorial/without-cluster.slow.ts"], ...built },
   {
     name: "tutorial",
