@@ -25,7 +25,12 @@ export const canaryChanges: readonly CanaryChange[] = [
     hidesSeconds: 130,
     edits: [inWebContainer('resources: { limits: { memory: "128Mi" } }')],
   },
-  { title: "Web pods lose their readiness probe", minutes: 16, edits: [[webApp, probe, ""]] },
+  {
+    title: "Web pods lose their readiness probe",
+    warns: "loses the readiness probe",
+    minutes: 16,
+    edits: [[webApp, probe, ""]],
+  },
   {
     title: "Web pods lose preStop, and get one second to end",
     minutes: 16,
@@ -36,6 +41,7 @@ export const canaryChanges: readonly CanaryChange[] = [
   },
   {
     title: "The helper for labels puts one more into every selector",
+    warns: "only the new pods match",
     minutes: 17,
     edits: [["kinds/lib/labels.ts", "return { ", 'return { "app.kubernetes.io/part-of": "platform", ']],
   },
@@ -57,6 +63,7 @@ export const canaryChanges: readonly CanaryChange[] = [
   },
   {
     title: "The database's password gets another key in secret()",
+    warns: "loses the value of secret",
     minutes: 17,
     edits: [[database, '? "password" :', '? "app-password" :']],
   },
@@ -69,6 +76,7 @@ export const canaryChanges: readonly CanaryChange[] = [
   },
   {
     title: "The Deployment loses its replicas, with or without an autoscaler",
+    warns: "no longer sets replicas",
     minutes: 18,
     hidesSeconds: 40,
     leavesNobodyDown: true,

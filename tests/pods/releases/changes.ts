@@ -67,6 +67,7 @@ export const badChanges: readonly Change[] = [
   },
   {
     title: "The Service leads to a port where nothing listens",
+    warns: "targetPort 8081",
     says: failedVerification,
     edits: [[webApp, "targetPort: port", "targetPort: 8081"]],
   },
@@ -77,11 +78,13 @@ export const badChanges: readonly Change[] = [
   },
   {
     title: "The Ingress gets a class that the cluster lacks",
+    warns: "IngressClass nginx does not exist",
     says: failedVerification,
     edits: [[config, "# ingressClassName: traefik", "ingressClassName: nginx"]],
   },
   {
     title: "Production is given the config of staging",
+    isRefused: true,
     says: "contradicts --env",
     flags: ["--config=environments/staging.yaml"],
   },
@@ -113,6 +116,7 @@ export const badChanges: readonly Change[] = [
   },
   {
     title: "WebApp may no longer create Services",
+    isRefused: true,
     says: "must stay in `creates`",
     edits: [[webApp, "Budget, Service]", "Budget]"]],
   },
@@ -121,9 +125,10 @@ export const badChanges: readonly Change[] = [
     says: "Unschedulable",
     edits: [inWebPod('nodeSelector: replicas > 1 ? { pool: "large" } : undefined')],
   },
-  { title: "The module of Database is deleted", says: "no kind declares", removes: database },
+  { title: "The module of Database is deleted", isRefused: true, says: "no kind declares", removes: database },
   {
     title: "PostgreSQL is pointed at an empty folder of its disk",
+    isRefused: true,
     says: "PGDATA",
     edits: [[postgres, '"/data/postgres"', '"/data/17"']],
   },
@@ -136,6 +141,7 @@ const annotated = (key: string, value: string): string =>
 export const blindChanges: readonly Change[] = [
   {
     title: "The Service selects a label that no pod has",
+    isRefused: true,
     says: "matches no pod",
     edits: [[webApp, "selector: labels, ports", 'selector: { ...labels, tier: "web" }, ports']],
   },
@@ -170,6 +176,7 @@ export const blindChanges: readonly Change[] = [
   },
   {
     title: "The database's claim template is renamed",
+    isRefused: true,
     says: "would unmount the claim",
     edits: [
       [database, '{ name: "data" }', '{ name: "pgdata" }'],

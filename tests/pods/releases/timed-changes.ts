@@ -45,6 +45,7 @@ export const harmfulChanges: readonly TimedChange[] = [
   },
   {
     title: "Every Database runs PostgreSQL 17",
+    warns: "another major version",
     staysDown: "the way back gives its claim to another major version",
     waves: 3,
     harms: 1,
@@ -58,6 +59,7 @@ export const harmfulChanges: readonly TimedChange[] = [
   },
   {
     title: "Web pods get a label, and are all replaced at once",
+    warns: "Recreate",
     waves: 4,
     harms: 5,
     edits: [
@@ -87,6 +89,7 @@ export const harmfulChanges: readonly TimedChange[] = [
   },
   {
     title: "PostgreSQL comes from a mirror that lacks it",
+    warns: "another repository",
     staysDown: "the way back gives its claim to an image of another repository",
     waves: 1,
     harms: 1,
