@@ -35,6 +35,25 @@ test.for([password, 'USER: "app"'])(
   },
 );
 
+test("a value that has come in a Secret of its own is no cost", async () => {
+  await using cluster = await startReturning(thingWith("old", `pods(); ${passes}`));
+  await cluster.begin(thingWith("new", holds(password) + fails));
+  await cluster.untilReturn("recovered");
+  const secrets = await cluster.list("Secret");
+  expect(secrets.flatMap((each) => Object.keys(decodedDataOf(each)))).toEqual(["password"]);
+});
+
+test("a value that a nested instance has added for its parent's new spec is no cost", async () => {
+  const options = { nests: '"vaults.acme.example"' };
+  const inner = thingWith("", secretWith('...(spec.hasKey && { KEY: secret("key") })'), { kind: "Vault" });
+  const nests = (hasKey: boolean) => `add("acme.example/v1", "Vault", { name: "a" }, { spec: { hasKey: ${hasKey} } });`;
+  await using cluster = await startReturning(inner, thingWith("old", nests(false) + passes, options));
+  await cluster.begin(thingWith("new", nests(true) + fails, options));
+  await cluster.untilReturn("recovered");
+  const secrets = await cluster.list("Secret");
+  expect(secrets.flatMap((each) => Object.keys(decodedDataOf(each)))).toEqual(["key"]);
+});
+
 test.for([
   { was: "another key's value", from: holds(password), to: holds('PASSWORD: secret("next")') },
   { was: "another key's value in another entry", from: holds(password), to: holds('NEXT: secret("next")') },

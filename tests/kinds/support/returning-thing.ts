@@ -26,9 +26,10 @@ const adds = (chart) => {
 export function thingWith(value: string, body: string, { kind = "Thing", rollout = "", nests = "" } = {}): string {
   return folder.numberedKind(
     "returning",
-    `kind: "${kind}", creates: ["configmaps", "secrets", "jobs.batch", "deployments.apps", ${nests}], reads: ["configmaps"],
+    `kind: "${kind}", spec: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
+    creates: ["configmaps", "secrets", "jobs.batch", "deployments.apps", ${nests}], reads: ["configmaps"],
     rollout: { returnOnFailure: true, ${rollout} },
-    render(chart, { secret, lookup }) {
+    render(chart, { spec, secret, lookup }) {
       const { add, verifies, pods } = adds(chart);
       ${value && `add("v1", "ConfigMap", { name: "settings" }, { data: { value: "${value}" } });`}
       ${body}
