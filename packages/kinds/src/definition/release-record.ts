@@ -108,8 +108,8 @@ export type MissingResult = Required<Harm> & {
   /** The revisions that the tree ran, and when the verification last had a result with them, or 0. */
   readonly revisions: string;
   readonly lastMs: number;
-  /** Whether the release still repeats the run. */
-  readonly isRepeated: boolean;
+  /** Whether the release still repeats the run, or the tree may just be restarting. */
+  readonly mayCome: boolean;
 };
 
 type PossibleFix = {

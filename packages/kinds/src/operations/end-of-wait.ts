@@ -24,7 +24,7 @@ export function endOfWaitFor(definition: KubernetesObject, before: KubernetesObj
   const missing = rollout?.release?.unverified?.filter(isNewBeside(reported?.unverified)) ?? [];
   return {
     missing,
-    awaitsResult: rollout?.gate !== undefined && missing.some(({ isRepeated }) => isRepeated),
+    awaitsResult: rollout?.gate !== undefined && missing.some(({ mayCome }) => mayCome),
     failingAfterEdit: rollout?.release?.failingAfterEdit?.filter(isNewBeside(reported?.failingAfterEdit)) ?? [],
   };
 }

@@ -2,6 +2,7 @@
 
 import { refOf } from "@slipway/objects/cluster";
 import { expect, onTestFailed, test } from "vitest";
+import { endOfWaitFor } from "../../../../packages/kinds/src/operations/end-of-wait.ts";
 import { Platform } from "./platform.ts";
 
 const trees = ["bank/a", "bank/b", "bank/c", "bank/d"];
@@ -127,3 +128,20 @@ test.for(["has passed by luck", "was edited"])(
     expect(platform.says("Store")).toMatch(/^RolloutStopped/);
   },
 );
+
+test.for([
+  { cause: "an edit", spec: { isBroken: true }, annotations: {}, failing: [{ key: "bank/b" }] },
+  { cause: "a pause", spec: {}, annotations: { "slipway/paused": "true" }, failing: [] },
+])("a tree that $cause keeps from its verification has no result", async ({ spec, annotations, failing }) => {
+  await using platform = await start({ minReadySeconds: 10, maxWave: 1 }, ["bank/a", "bank/b"]);
+  await platform.publish({ Store: 1 });
+  await until(platform, () => /bank\/b.* to stay ready/.test(platform.says("Store")));
+  await platform.order("bank/b", spec, "Shop", annotations);
+  await platform.rest();
+  expect(platform.says("Store")).toMatch(/^Ready: 2 of 2/);
+  expect(endOfWaitFor(platform.definitionOf("Store"), undefined)).toMatchObject({
+    missing: [{ tree: "bank/b", verification: "verify.request" }],
+    awaitsResult: false,
+    failingAfterEdit: failing,
+  });
+});

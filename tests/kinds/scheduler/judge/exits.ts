@@ -19,6 +19,10 @@ export function judgeExits(fleet: Fleet, fail: Fail): Judge {
     `${lastJob.revisions}` === `${revisionsOf(tree)}`;
 
   return {
+    before(step) {
+      // reference/verifications.md: "An instance that is not ready runs none."
+      hasHadNoResult ||= ["edit", "addStore", "pauseTree", "hold"].includes(step.do);
+    },
     jobEnded(_, { when, outcome }) {
       hasHadNoResult ||= when !== "before" && outcome === "has no result";
     },

@@ -1,15 +1,22 @@
 /** What a release goes on without, and a command that waits for it must not pass over in silence. */
 
 import type { Harm, MissingResult } from "../../definition/release-record.ts";
-import { isKindStopped, type Kind } from "../stored/kind.ts";
+import { isKindStopped, type Kind, needsProof } from "../stored/kind.ts";
 import type { ReleaseState } from "../stored/release-state.ts";
 import { unlessEmpty } from "../stored/release-state.ts";
-import { isExcused } from "./blame.ts";
+import { isExcused, isSettling } from "./blame.ts";
 import { harmIn } from "./harm.ts";
 import type { Release } from "./release.ts";
 import type { ScheduledRelease } from "./schedule.ts";
 import type { Standing } from "./standing.ts";
-import { type MemberVerification, verificationNamed, verifiedTreeStateOf } from "./verification-results.ts";
+import type { Member } from "./trees.ts";
+import {
+  type MemberVerification,
+  resultAfterMove,
+  verificationNamed,
+  verificationsIn,
+  verifiedTreeStateOf,
+} from "./verification-results.ts";
 import { type Round, verificationsThatAre } from "./verification-rounds.ts";
 
 /** The lists are copied into an annotation for backups, so they have limits. */
@@ -24,10 +31,16 @@ export function openQuestionsOf(
   if (kind.isWithdrawn) return { unverified: undefined, failingAfterEdit: undefined };
   const isActive = release.activeKinds.includes(kind);
   const awaited = step.do === "wait" && step.for === "postponed" ? step.rounds : [];
-  const rounds = isActive && !release.activeKinds.some(isKindStopped) ? standings.map(({ round }) => round) : [];
-  const present = new Map([...rounds, ...awaited].flatMap(missingResultsIn).map((each) => [idOf(each), each]));
+  const judged =
+    isActive && !release.activeKinds.some(isKindStopped) ? standings.filter(({ tree }) => !isExcused(tree)) : [];
+  const missing = [
+    ...[...judged.map(({ round }) => round), ...awaited].flatMap(missingResultsIn),
+    ...judged.flatMap((each) => missingResultsOfDown(each, release)),
+    ...judged.flatMap(missingResultsOfLeftOut),
+  ];
+  const present = new Map(missing.map((each) => [idOf(each), each]));
   const earlier = unverified.filter((each) => !present.has(idOf(each)) && isStillMissing(each, release));
-  const all = [...present.values(), ...earlier.map((each) => ({ ...each, isRepeated: false }))];
+  const all = [...present.values(), ...earlier.map((each) => ({ ...each, mayCome: false }))];
   return {
     unverified: limited(all),
     failingAfterEdit: isActive ? limited(standings.flatMap(failureAfterEditOf)) : failingAfterEdit,
@@ -40,16 +53,42 @@ function missingResultsIn(round: Round | undefined): readonly MissingResult[] {
   const postponed = verificationsThatAre("postponed", round);
   return round.verifications
     .filter((each) => each.postponed !== undefined || postponed.includes(each))
-    .map((each) => ({
-      kind: each.member.kind.name,
-      key: each.member.instance.key,
-      tree: round.tree[0].instance.key,
-      verification: each.name,
-      message: each.postponed?.why ?? "an action is running",
-      revisions: round.subject.revisions,
-      lastMs: lastResultMsOf(each),
-      isRepeated: true,
-    }));
+    .map((each) => missingResultOf(each, each.postponed?.why ?? "an action is running", true));
+}
+
+/** A tree that is not ready runs no verification, and the release goes on without it after an edit, or if it is one in a hundred. */
+function missingResultsOfDown(standing: Standing, { snapshot }: Release): readonly MissingResult[] {
+  if (standing.is !== "failed" || standing.round !== undefined || !needsProof(standing.member.kind)) return [];
+  if (standing.blame !== "edit" && standing.blame !== "revision") return [];
+  return verificationsIn(standing.tree)
+    .filter((each) => resultAfterMove(each) === undefined)
+    .map((each) => missingResultOf(each, "it is not ready", isSettling(standing.tree, snapshot.nowMs)));
+}
+
+/** A tree that is paused or held just after its move keeps the new code, and runs no verification either. */
+function missingResultsOfLeftOut({ is, tree, members }: Standing): readonly MissingResult[] {
+  const hasNewCode = ({ kind, instance }: Member): boolean =>
+    needsProof(kind) && instance.revision === kind.latest && instance.change?.state === "Changed";
+  const why = is === "leftOut" ? members.find(hasNewCode)?.leftOut : undefined;
+  if (why !== "paused" && why !== "held") return [];
+  return tree
+    .flatMap((member) => member.instance.verifications?.map(({ name }) => verificationNamed(member, name)) ?? [])
+    .filter((each) => each.form !== undefined && resultAfterMove(each) === undefined)
+    .map((each) => missingResultOf(each, `it is ${why}`, false));
+}
+
+function missingResultOf(verification: MemberVerification, message: string, mayCome: boolean): MissingResult {
+  const { kind, instance, tree } = verification.member;
+  return {
+    kind: kind.name,
+    key: instance.key,
+    tree: tree[0].instance.key,
+    verification: verification.name,
+    message,
+    revisions: verifiedTreeStateOf(tree).revisions,
+    lastMs: lastResultMsOf(verification),
+    mayCome,
+  };
 }
 
 /** An instance forgets a postponed run once nobody asks for it, as when it is paused or the release is complete. */

@@ -18,6 +18,7 @@ import {
   lastResultSinceMove,
   type MemberVerification,
   regressionsOf,
+  resultAfterMove,
   resultAfterStop,
 } from "./verification-results.ts";
 import {
@@ -109,7 +110,8 @@ function suspicionsOf(tree: Tree, stop: StopNote): readonly MemberVerification[]
 function firstRoundOf({ tree, members, round }: Standing, release: Release, sinceMs: number): Round | undefined {
   if (regressionsOf(tree).length > 0 || (round?.when === "after" && !isRoundAnswered(round))) return undefined;
   const after = roundAfterMove(tree, members, release);
-  const again = after && ({ ...after, when: "again", sinceMs } as const);
+  const verifications = after?.verifications.filter((each) => resultAfterMove(each)?.failure === undefined) ?? [];
+  const again = after && ({ ...after, when: "again", sinceMs, verifications } as const);
   return again && !isRoundAnswered(again) ? again : undefined;
 }
 
