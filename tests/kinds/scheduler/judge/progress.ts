@@ -1,4 +1,5 @@
 import type { Fleet, Member, Tree } from "../fleet.ts";
+import { isOwnFailure } from "../history.ts";
 import { type Code, type Codes, canShareTree, isFaulty, isMismatched, type KindName, revisionOf } from "../kinds.ts";
 import { changedBy } from "../publisher.ts";
 import {
@@ -37,6 +38,8 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
   const skipped = new Set<string>();
   let wasPaused = false;
   let hadOutage = false;
+  /** The trees whose Jobs have failed for a reason of their own, which may have ended since. */
+  const troubled = new Set<string>();
   /** Whether Store and Shop have learned one protocol in two releases, so that each needs the other. */
   let isFixedApart = false;
 
@@ -64,7 +67,8 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
     // reference/return-on-failure.md: "The release stays stopped until a person acts."
     const hadRegressed = (each: Member) =>
       each.results.some((_, index) => hasRegressed({ ...each, results: each.results.slice(0, index) }));
-    if (fleet.history.returns && members.some((each) => each.tree.trouble && hadRegressed(each))) return true;
+    const hadTrouble = ({ tree }: Member) => tree.trouble !== undefined || troubled.has(tree.key);
+    if (fleet.history.returns && members.some((each) => hadTrouble(each) && hadRegressed(each))) return true;
     const fails = ({ results }: Member) => (results.at(-1)?.outcome ?? "passes") !== "passes";
     const canProve = (tree: Tree) =>
       !isLeftOut(tree, fleet) && !awaitsWindow(tree, fleet) && !tree.trouble && !verifiersOf(tree).some(fails);
@@ -134,6 +138,7 @@ export function judgeProgress(fleet: Fleet, fail: Fail): Judge {
   return {
     before(step) {
       if (step.do === "delete" || step.do === "pauseTree" || step.do === "hold") hasLostTree ||= isUnderWay(fleet);
+      if (step.do === "trouble" && isOwnFailure(step)) troubled.add(step.tree);
       hadOutage ||= step.do === "outage" && step.job === "fails";
       if (step.do !== "commit") return;
       const [codes, news] = [{ ...publishedCodes(fleet), ...step.codes }, changedBy(step, fleet)];
