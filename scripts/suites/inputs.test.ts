@@ -121,11 +121,12 @@ test("a command depends on every file, unless its row says what it reads", () =>
 test("another version of a program shows, and Chromium's only for its suites", { tags: "shell" }, () => {
   const { folder } = new ScratchRepository(files);
   const install = (name: string, version: number) => {
-    writeFileSync(join(folder, name), `#!/bin/sh\necho ${name} ${version}\n`, { mode: 0o755 });
+    writeFileSync(join(folder, name), `#!/bin/sh\necho ${name} ${version} "$@"\n`, { mode: 0o755 });
     return createVersions();
   };
   vi.stubEnv("PATH", folder).stubEnv("SLIPWAY_HELM", "").stubEnv("SLIPWAY_CHROMIUM", "");
   expect(install("helm", 3)([]).join()).toMatch(new RegExp(`${process.version}.*helm 3`));
+  expect(install("kubectl", 1)([], "kind").join()).toContain("version --context=kind");
   expect(install("chromium", 150)([]).join()).not.toContain("chromium");
   expect(install("chromium", 151)(["chromium"]).join()).toContain("chromium 151");
 });

@@ -12,11 +12,17 @@ import { digest, WorkingTree } from "./working-tree.ts";
 /** These only say where something is, or choose among checks. What they lead to is among the inputs. */
 const notSettings = /^SLIPWAY_(?:CASES|CACHE_HOME|TEST_DATA|PODS_CONTEXT)$/;
 
+interface OnDisk {
+  readonly digest: string;
+  /** It differs after any edit, even one that has been taken back. */
+  readonly stamp: string;
+}
+
 export class Inputs {
   readonly #tree: WorkingTree;
   readonly #versionsOf: Versions;
   /** By the entries of a check, because the cases of a suite share theirs. */
-  readonly #files = new Map<string, string>();
+  readonly #files = new Map<string, OnDisk>();
   #testData: string | undefined;
 
   constructor(tree: WorkingTree = new WorkingTree(), versionsOf: Versions = createVersions()) {
@@ -32,11 +38,15 @@ export class Inputs {
     const usesContext = needs.includes("pods") && !needs.includes("own-node");
     const context = (usesContext && process.env.SLIPWAY_PODS_CONTEXT) || undefined;
     const settings = { name: check.name, tag, commands, needs, variables, context };
-    return digest(JSON.stringify([this.digestFilesOf(check), settings, this.#versionsOf(needs)]));
+    return digest(JSON.stringify([this.#onDisk(check).digest, settings, this.#versionsOf(needs, context)]));
   }
 
-  /** The part of the inputs that is on the disk, and that somebody may edit during a run. */
-  digestFilesOf({ suite: { commands, reads }, files }: Check): string {
+  /** Stays the same for as long as nobody edits a file of the check. */
+  stampOf(check: Check): string {
+    return JSON.stringify(this.#onDisk(check));
+  }
+
+  #onDisk({ suite: { commands, reads }, files }: Check): OnDisk {
     const key = JSON.stringify([commands !== undefined, reads, files]);
     const known = this.#files.get(key);
     if (known !== undefined) return known;
@@ -46,7 +56,7 @@ export class Inputs {
     // A plain test that reads a page may check that what the page names is there.
     const checksNames = [...paths].some(isPage) && [...paths].some((path) => path.endsWith(".test.ts"));
     const others = [usesData && this.#digestTestData(), checksNames && digest(this.#tree.paths.join())];
-    const found = [this.#tree.digestWith(paths), ...others].join();
+    const found = { digest: [this.#tree.digestWith(paths), ...others].join(), stamp: this.#tree.stampWith(paths) };
     this.#files.set(key, found);
     return found;
   }

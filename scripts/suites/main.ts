@@ -9,7 +9,7 @@ import { byOldestPass, describeOwed, findOwed } from "./owed.ts";
 import { type Part, splitForCores } from "./parts.ts";
 import { print, printNames, printTotal } from "./print.ts";
 import { printRelease, runRelease } from "./release.ts";
-import { type Limits, runAndRecord } from "./run-and-record.ts";
+import { type Limits, runAndRecord, withdrawFailed } from "./run-and-record.ts";
 import { bySuite, type Check, findGaps } from "./suite.ts";
 import { table } from "./table.ts";
 import { minutesOf, renewTimes, saveTimes, timesFile } from "./times.ts";
@@ -113,6 +113,7 @@ function list(checks: readonly Check[]): void {
 /** @param long the long tier, if that is what runs. What has no time then stays owed, whereas any other part has to end. */
 async function run(parts: readonly Part[], limits: Limits, long?: readonly Check[]): Promise<number> {
   const results = await runAndRecord(parts, limits);
+  if (parts.some(({ args }) => args !== undefined)) withdrawFailed(table, results);
   if (long !== undefined) printOwed(long);
   const suitesThat = (verdict: string) =>
     parts

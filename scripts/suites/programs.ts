@@ -24,22 +24,26 @@ const byNeed: Partial<Record<Need, string>> = {
   promtool: "promtool --version",
 };
 
-/** Describes the programs of a suite with these needs. */
-export type Versions = (needs: readonly Need[]) => string[];
+/** Describes the programs of a suite with these needs, and the server of the context in which it runs pods. */
+export type Versions = (needs: readonly Need[], context?: string) => string[];
 
 /** It asks each program once. */
 export function createVersions(): Versions {
   const answers = new Map<string, string>();
-  const ask = (command: string): string => {
+  const ask = (command: string, ...more: readonly string[]): string => {
     const [name = "", ...args] = command.split(" ");
     const program = process.env[`SLIPWAY_${name.toUpperCase()}`] || name;
-    const answer = answers.get(command) ?? spawnSync(program, args, { encoding: "utf8", timeout: 30_000 }).stdout ?? "";
+    const answer =
+      answers.get(command) ??
+      spawnSync(program, [...args, ...more], { encoding: "utf8", timeout: 30_000 }).stdout ??
+      "";
     answers.set(command, answer);
     return answer;
   };
-  return (needs) => [
+  return (needs, context) => [
     `${process.version} ${process.platform} ${process.arch}`,
-    ...[...general, "npm --version", ...needs.flatMap((need) => byNeed[need] ?? [])].map(ask),
+    ...[...general, "npm --version", ...needs.flatMap((need) => byNeed[need] ?? [])].map((each) => ask(each)),
+    context === undefined ? "" : ask("kubectl version", `--context=${context}`),
     ...[process.env.KUBEBUILDER_ASSETS, process.env.SLIPWAY_TOOLS].flatMap(describeFolder),
   ];
 }

@@ -5,7 +5,7 @@ import { byOldestPass, describeOwed, findOwed } from "./owed.ts";
 import { split } from "./parts.ts";
 import { type Pass, readPasses, recordPasses } from "./passes.ts";
 import { runRelease } from "./release.ts";
-import { findPassed, runAndRecord } from "./run-and-record.ts";
+import { findPassed, runAndRecord, withdrawFailed } from "./run-and-record.ts";
 import type { Result } from "./run-parts.ts";
 import { ScratchRepository } from "./scratch-repository.ts";
 import { checksOf, type Suite } from "./suite.ts";
@@ -111,9 +111,21 @@ test.for(["docs/page.md", "new/untracked.ts"])("a tree with an uncommitted %s is
   expect(runsOf("any")).toBe(0);
 });
 
-test("a pass does not count if its files have changed meanwhile", async () => {
-  expect(await release([suite("edit", `fs.writeFileSync(${JSON.stringify(at("tree/new.ts"))}, "")`)])).toBe(1);
+test.for(["new.ts", "packages/p/src/index.ts"])("a pass does not count if %s was written meanwhile", async (path) => {
+  expect(await release([suite("edit", `fs.writeFileSync(${JSON.stringify(at(`tree/${path}`))}, "")`)])).toBe(1);
   expect(printed).toContain("not recorded");
+});
+
+test("a file that fails when it is run by itself is owed again", () => {
+  const row: Suite = { name: "files", tier: "ci", files: ["scripts/suites/{inputs,release}.test.ts"] };
+  const [checks, inputs] = [checksOf(row), repository.readInputs()];
+  recordPasses(
+    row,
+    checks.map((check) => passOf(check.name, { inputs: inputs.digestOf(check) })),
+  );
+  const files = checks.map(({ name }, index) => ({ file: name, hasPassed: index === 0 }));
+  withdrawFailed([row], [{ files } as unknown as Result], repository.readInputs);
+  expect(findOwed(checks, inputs).owed).toEqual(checks.slice(1));
 });
 
 test("a run without a clone passes, and says that it keeps no record", async () => {

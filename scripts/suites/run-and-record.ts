@@ -3,11 +3,11 @@ import { root, SetupError } from "../setup.mjs";
 import { currentCommit } from "./commit.ts";
 import { Inputs } from "./inputs.ts";
 import type { Part } from "./parts.ts";
-import { type Pass, recordPasses, withdrawPasses } from "./passes.ts";
+import { type Pass, readPasses, recordPasses, withdrawPasses } from "./passes.ts";
 import { print, printResult } from "./print.ts";
 import { logs } from "./run-part.ts";
 import { type Result, runParts, type Schedule } from "./run-parts.ts";
-import type { Check } from "./suite.ts";
+import { bySuite, type Check, checksOf, type Suite } from "./suite.ts";
 
 export type Limits = Pick<Schedule, "minutes" | "signal">;
 
@@ -51,7 +51,7 @@ function createRecorder(checks: readonly Check[], readInputs: () => Inputs): (re
   attempt(() => {
     const inputs = readInputs();
     commit = currentCommit();
-    for (const check of checks) before.set(check, inputs.digestFilesOf(check));
+    for (const check of checks) before.set(check, inputs.stampOf(check));
   });
   return (result) =>
     attempt(() => {
@@ -61,7 +61,7 @@ function createRecorder(checks: readonly Check[], readInputs: () => Inputs): (re
         result.verdict === "failed" ? checks.filter((each) => !passed.some(({ check }) => check === each)) : [];
       if (passed.length + failed.length === 0) return;
       const inputs = readInputs();
-      const unchanged = passed.filter(({ check }) => inputs.digestFilesOf(check) === before.get(check));
+      const unchanged = passed.filter(({ check }) => inputs.stampOf(check) === before.get(check));
       const time = new Date().toISOString();
       const passes = unchanged.map(
         ({ check, ...rest }): Pass => ({
@@ -99,4 +99,21 @@ export function findPassed({ part: { suite, checks }, verdict, files, skips, min
     const report = files.find(({ file }) => file === check.name);
     return report?.hasPassed ? [{ check, seconds: (minutes * 60 * report.ms) / total, skips: report.skips }] : [];
   });
+}
+
+/** A run of files that a person has chosen records no pass, because it may be partial. But a file that fails in it is owed again. */
+export function withdrawFailed(
+  table: readonly Suite[],
+  results: readonly Result[],
+  readInputs: () => Inputs = () => new Inputs(),
+): void {
+  const failed = results.flatMap(({ files }) => files).flatMap(({ file, hasPassed }) => (hasPassed ? [] : file));
+  const plain = failed.length === 0 ? [] : table.filter((suite) => !suite.cases && readPasses(suite).length > 0);
+  const groups = bySuite(plain.flatMap(checksOf).filter(({ name }) => failed.includes(name)));
+  const inputs = groups.size === 0 ? undefined : readInputs();
+  for (const [suite, checks] of groups)
+    withdrawPasses(
+      suite,
+      checks.flatMap((check) => inputs?.digestOf(check) ?? []),
+    );
 }

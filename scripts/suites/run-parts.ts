@@ -73,7 +73,8 @@ function judge(outcome: Outcome, isAborted: boolean): Outcome & Pick<Result, "ve
 /** Only a need that the machine lacks excuses a suite from running any test. Some of its files may skip all of theirs. */
 function failIfEmpty(outcome: Outcome, { suite, checks }: Part): Outcome {
   const { passed, failed, skipped } = outcome.counts;
-  if (passed + failed > 0 || (skipped > 0 && checks.length < checksOf(suite).length)) return outcome;
+  if (passed + failed > 0 || (skipped > 0 && suite.cases === undefined && checks.length < checksOf(suite).length))
+    return outcome;
   return {
     ...outcome,
     counts: { ...outcome.counts, failed: 1 },

@@ -24,6 +24,8 @@ export class WorkingTree {
   readonly references: References;
   /** The digest of each file's content and mode. */
   readonly #digests = new Map<string, string>();
+  /** When each file was last written. Unlike its content, that shows an edit that has been taken back. */
+  readonly #stamps = new Map<string, string>();
   readonly #common: ReadonlySet<string>;
   readonly #commonDigest: string;
 
@@ -35,6 +37,7 @@ export class WorkingTree {
       const file = join(folder, path);
       const content = stats.isSymbolicLink() ? readlinkSync(file, "buffer") : readFileSync(file);
       contents.set(path, content);
+      this.#stamps.set(path, `${stats.mtimeMs}`);
       this.#digests.set(path, `${stats.mode & 0o100} ${digest(content)}`);
     }
     this.references = new References(this.paths, (path) => contents.get(path)?.toString() ?? "");
@@ -64,6 +67,11 @@ export class WorkingTree {
   /** Returns a digest of the files that count for every test, and of these besides. */
   digestWith(paths: Iterable<string>): string {
     return digest(this.#commonDigest + this.#digestAll([...paths].filter((path) => !this.#common.has(path))));
+  }
+
+  /** Changes whenever a file that {@link digestWith} covers is written. */
+  stampWith(paths: Iterable<string>): string {
+    return digest([...this.#common, ...paths].map((path) => this.#stamps.get(path)).join());
   }
 
   #digestAll(paths: readonly string[]): string {
