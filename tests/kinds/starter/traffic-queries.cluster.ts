@@ -19,6 +19,8 @@ const breaks =
   (second) =>
     second < -300 ? usual : share;
 const tenants: readonly (readonly [name: string, shares: Shares, expected: RegExp])[] = [
+  ["unwatched", breaks(0, 0.2), /^1: .*ten points/s],
+  ["sudden", (second) => (second === -10 ? 1 : undefined), /^1: 100 of 100 POST/],
   ["healthy", () => 0, /^passed: 0 of \d+ POST/],
   ["lossy", () => 0.2, /^passed: [1-9]\d* of/],
   ["broken", breaks(0, 0.2), /^1: .*the 10\.\d+% that are ten points/s],
@@ -38,12 +40,21 @@ const field = (number: number, bytes: Iterable<number>): number[] => [
   ...bytes,
 ];
 
+/** Prometheus has lost sight of one tenant's proxy for the last quarter of an hour, and has only just found it again. */
+const isScraped = (tenant: string, second: number): boolean => tenant !== "unwatched" || second < -900 || second >= -10;
+
 /**
  * A counter as a series of the protocol for remote writes. It appears with its first request, and the proxy has restarted five hours ago.
- * The label for the status is that of ingress-nginx.
+ * The label for the status is that of ingress-nginx. The status `up` stands for the series of that name, which each scrape adds.
  */
 function seriesOf(tenant: string, shares: Shares, status: string, nowMs: number): number[] {
-  const labels = Object.entries({ __name__: "requests", method: "POST", status, tenant });
+  const labels = Object.entries({
+    __name__: status === "up" ? "up" : "requests",
+    instance: tenant,
+    method: "POST",
+    status,
+    tenant,
+  });
   const bytes = labels.flatMap(([name, value]) =>
     field(1, [...field(1, Buffer.from(name)), ...field(2, Buffer.from(value))]),
   );
@@ -53,8 +64,10 @@ function seriesOf(tenant: string, shares: Shares, status: string, nowMs: number)
     if (second === -5 * hour) count = 0;
     if (share !== undefined)
       count += Math.round((second <= -300 ? 60 : 5) * 20 * (status === "500" ? share : 1 - share));
+    if (status === "up") count = 1;
     const value = new Uint8Array(Float64Array.of(count).buffer);
-    if (count > 0) bytes.push(...field(2, [9, ...value, 16, ...varint(nowMs + second * 1000)]));
+    if (count > 0 && isScraped(tenant, second))
+      bytes.push(...field(2, [9, ...value, 16, ...varint(nowMs + second * 1000)]));
   }
   return count > 0 ? field(1, bytes) : [];
 }
@@ -82,7 +95,7 @@ beforeAll(async () => {
   const isReady = async () => (await fetch(`${PROMETHEUS_URL}/-/ready`).catch(() => undefined))?.ok;
   await Promise.race([ended, vi.waitUntil(isReady, { interval: 200, timeout: 120_000 })]);
   const series = tenants.flatMap(([name, shares]) =>
-    ["200", "500"].flatMap((status) => seriesOf(name, shares, status, Date.now())),
+    ["200", "500", "up"].flatMap((status) => seriesOf(name, shares, status, Date.now())),
   );
   const response = await fetch(`${PROMETHEUS_URL}/api/v1/write`, { method: "POST", body: inSnappy(series) });
   expect(response.status, await response.text()).toBe(204);

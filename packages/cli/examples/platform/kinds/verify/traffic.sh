@@ -66,7 +66,9 @@ for seconds in 30 60 90 120; do
   sleep 30
   # Unlike increase(), this does not extrapolate, which would make a few requests look like many.
   # The counter of a status appears with its first requests, so a new one counts from zero.
-  query "sum by (method, $STATUS_LABEL) (($REQUESTS unless $REQUESTS offset ${seconds}s) or ($REQUESTS - min_over_time(${REQUESTS}[${seconds}s])))"
+  # After an outage of Prometheus every counter looks new, so that holds only if the proxy was being scraped when the Job began.
+  new="($REQUESTS unless $REQUESTS offset ${seconds}s) and on (job, instance) up offset ${seconds}s == 1"
+  query "sum by (method, $STATUS_LABEL) (($new) or ($REQUESTS - min_over_time(${REQUESTS}[${seconds}s])))"
   verdict=$(judge) || { code=$?; echo "$verdict" >&2; exit "$code"; }
   [ "$seconds" -ge 60 ] || continue
   [ -s series ] || echo "Prometheus has no recent samples of $REQUESTS. If there are visitors, check prometheus.requests in the kinds' config."
