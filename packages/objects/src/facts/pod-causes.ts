@@ -22,7 +22,9 @@ export type PodFault =
   /** One of its volumes names something else that does not exist, such as a driver. */
   | "mount"
   /** One of its volumes is not there yet. */
-  | "volume";
+  | "volume"
+  /** Its node cannot set it up, as when no address is left. */
+  | "sandbox";
 
 export interface PodCause {
   /** Kubernetes' own word, such as `ImagePullBackOff`. */
@@ -69,6 +71,7 @@ const rows: readonly Row[] = [
   { fault: "unscheduled", reasons: ["Unschedulable", "SchedulingGated", "FailedScheduling"] },
   { fault: "mount", reasons: ["FailedMount"], saying: /not found|non-existent/ },
   { fault: "volume", reasons: ["FailedMount", "FailedAttachVolume", "ProvisioningFailed"] },
+  { fault: "sandbox", reasons: ["FailedCreatePodSandBox", "NetworkNotReady"] },
 ];
 
 /** Classifies the reason and the message of a container's state, a condition or an Event. */

@@ -25,3 +25,16 @@ test.for([
   );
   expect([wait.obstacle, wait.hasFailed]).toEqual([obstacle, obstacle === "fault"]);
 });
+
+test.for([
+  ["FailedCreatePodSandBox", { active: 1 }, true],
+  ["FailedAttachVolume", { active: 1 }, true],
+  ["FailedMount", { active: 1 }, true],
+  ["FailedMount", { active: 1, ready: 1 }, false],
+  ["Unhealthy", { active: 1 }, false],
+] as const)("at the deadline, a Job with %s and %o has no result: %s", ([reason, counts, isRepeated]) => {
+  const status = { startTime: "2030-01-01T00:00:00Z", ...counts };
+  const live = { apiVersion: "batch/v1", kind: "Job", metadata: { name: "t" }, status };
+  const wait = limitVerification({ live, message: "", cause: podCauseOf(reason), hasFailed: false }, 5_000, 5_000, now);
+  expect([wait.hasFailed, wait.repeatInMs !== undefined]).toEqual([true, isRepeated]);
+});

@@ -45,12 +45,19 @@ export function limitVerification(wait: ActionStepWait, runMs: number, deadlineM
   const leftMs = deadlineMs - (live === undefined ? runMs : now.getTime() - startMs);
   if (leftMs > 0) return { ...wait, recheckMs: Math.min(wait.recheckMs ?? lookMs, lookMs, leftMs) };
   if (live === undefined) return { ...wait, hasFailed: true, repeatInMs };
+  if (isHeldByNode(wait)) return withoutResult(wait);
   return { live, hasFailed: true, message: `it has not finished within ${deadlineMs / 1000} seconds: ${message}` };
 }
 
 /** Ends a run that has said that it cannot judge. It is repeated like one that lacks room. */
 export function withoutResult(wait: ActionStepWait): ActionStepWait {
   return { ...wait, hasFailed: true, obstacle: "room", repeatInMs };
+}
+
+/** A volume or an address that is late mostly comes within seconds, so that is an obstacle only at the deadline. */
+function isHeldByNode({ live, cause }: ActionStepWait): boolean {
+  const hasRun = ["ready", "failed"].some((state) => numberAt(live, "status", state));
+  return !hasRun && (cause?.fault === "volume" || cause?.fault === "sandbox");
 }
 
 /** A Job's status does not say why it has no running pod. The wait has that cause from the pod, or from an Event. */
