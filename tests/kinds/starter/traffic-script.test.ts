@@ -73,6 +73,7 @@ test.skipIf(!isOnPath("curl")).concurrent.for<[string, Answer, RegExp, label?: s
   ["a refused query", () => [400, '{"status":"error","error":"parse error"}'], /^2: .*parse error/],
   ["a login in front of Prometheus", () => [200, "Sign in"], /^2: .*is no Prometheus/],
   ["a Prometheus out of reach", () => undefined, /^75: .*says nothing about the application/s],
+  ["a proxy without a Prometheus", () => [404, "404 page not found"], /^75: .*gives no answer/s],
   ["a Prometheus that is starting", () => [503, "Service Unavailable"], /^75: .*gives no answer/s],
   ["a Prometheus that goes down meanwhile", goingDown(), /^75: .*gives no answer/s],
 ])("%s (needs curl)", async ([, prometheus, expected, STATUS_LABEL = "code"], context) => {

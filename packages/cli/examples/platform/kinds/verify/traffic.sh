@@ -7,8 +7,8 @@ query() {
   : >answer
   status=$(curl -gsSG --max-time 10 --retry 2 --retry-all-errors -o answer -w '%{http_code}' --data-urlencode "query=$1" "${PROMETHEUS_URL%/}/api/v1/query") || status=000
   case $status in
-  # A Prometheus that is starting or overloaded has one of these statuses, and so has a proxy that cannot reach it.
-  000 | 408 | 429 | 5??)
+  # A Prometheus that is starting or overloaded has one of these statuses, and so has a proxy that cannot reach it. Traefik says 404 then.
+  000 | 404 | 408 | 429 | 5??)
     echo "Prometheus at $PROMETHEUS_URL gives no answer, which says nothing about the application. $(head -c 300 answer)" >&2
     echo "Check that it runs, and that pods of this namespace may reach that address." >&2
     exit 75
