@@ -1,4 +1,5 @@
 /** `npm run check -- changed`: the tests that are nearest to a change, for as long as somebody would wait. */
+import { root } from "../setup.mjs";
 import { changedSince } from "./commit.ts";
 import { findNearest } from "./nearest.ts";
 import { split } from "./parts.ts";
@@ -23,7 +24,7 @@ export async function runChanged(
   const whole = table.filter(({ tag }) => tag === undefined).flatMap(checksOf);
   const checks = [
     ...whole.filter(({ name }) => always.includes(name)),
-    ...findNearest(whole, changed, new WorkingTree()),
+    ...findNearest(whole, changed, new WorkingTree(root, changed)),
   ];
   if (onlyLists) {
     for (const { name } of checks) print(name);

@@ -6,6 +6,7 @@ import { createVersions } from "./programs.ts";
 import { ScratchRepository } from "./scratch-repository.ts";
 import { seedOf } from "./seeds.ts";
 import type { Check, Suite } from "./suite.ts";
+import { WorkingTree } from "./working-tree.ts";
 
 const files = {
   "package-lock.json": "{}",
@@ -27,10 +28,13 @@ const files = {
   "tests/a/plain.test.ts": 'import "../support/set-up.ts"; import "../support/test-data.ts";',
   "tests/a/guide.e2e.ts": 'import { readGuide } from "../support/guides.ts"; readGuide("one.md");',
   "tests/a/manual.test.ts": 'readdirSync(join(repository, "docs"));',
-  "tests/a/fixtures.test.ts": 'build(join(import.meta.dirname, "modules", name)); toMatchFileSnapshot("golden/a.txt");',
+  "tests/a/fixtures.test.ts":
+    'build(join(import.meta.dirname, "modules", name)); toMatchFileSnapshot("../b/golden/a.md");',
   "tests/a/modules/kind.ts": 'import "../../support/deep.ts";',
-  "tests/a/golden/a.txt": "",
-  "tests/a/unknown.yaml": "",
+  "tests/b/golden/a.md": "",
+  "tests/a/__snapshots__/plain.test.ts.snap": "",
+  "tests/other/unknown.yaml": "",
+  "tests/a/unknown.ts": "",
 };
 const tests = Object.keys(files).filter((path) => /\.(test|e2e)\.ts$/.test(path));
 const all = ["index", "plain", "guide", "manual", "fixtures"];
@@ -56,13 +60,15 @@ test.for<[string, string[]]>([
   ["package-lock.json", all],
   ["testbed/src/index.ts", all],
   ["tests/support/set-up.ts", all],
-  ["tests/a/unknown.yaml", all],
+  ["tests/other/unknown.yaml", all],
+  ["tests/a/unknown.ts", all],
+  ["tests/a/__snapshots__/plain.test.ts.snap", ["plain", "guide", "manual", "fixtures"]],
   ["packages/p/src/index.test.ts", ["index"]],
   ["tests/a/plain.test.ts", ["plain"]],
   ["tests/a/new.test.ts", ["manual"]],
   ["tests/support/deep.ts", ["guide", "fixtures"]],
   ["tests/a/modules/kind.ts", ["fixtures"]],
-  ["tests/a/golden/a.txt", ["fixtures"]],
+  ["tests/b/golden/a.md", ["fixtures"]],
   ["docs/guide/one.md", ["guide", "manual"]],
   ["docs/guide/two.md", ["manual"]],
   ["scripts/suites/table.ts", []],
@@ -74,7 +80,7 @@ test.for<[string, string[]]>([
 
 test("a deleted fixture voids the passes of its tests, and a commit voids none", () => {
   const repository = new ScratchRepository(files);
-  expect(findVoided(repository, () => rmSync(join(repository.path, "tests/a/golden/a.txt")))).toEqual([
+  expect(findVoided(repository, () => rmSync(join(repository.path, "tests/b/golden/a.md")))).toEqual([
     "manual",
     "fixtures",
   ]);
@@ -139,4 +145,20 @@ test("the long tier's seed follows the product, and not its tests or pages", () 
   });
   expect([seeds[0] === seeds[1], seeds[1] === seeds[2]]).toEqual([true, false]);
   expect(seeds.filter((seed) => !(seed >= 1 && seed <= 2 ** 30))).toEqual([]);
+});
+
+test("in this repository, the fixtures with computed paths count for their tests, and one test does not for another", () => {
+  const tree = new WorkingTree();
+  const counts = (path: string, test: string) =>
+    tree.reachedFrom([`tests/${test}`]).has(path) || tree.digestWith([path]) === tree.digestWith([]);
+  expect([
+    counts("tests/examples/__snapshots__/objects.test.ts.snap", "examples/objects.test.ts"),
+    counts("tests/cli/golden/synth-problems-core.txt", "cli/synth-problems.test.ts"),
+    counts("tests/cli/golden/shop.md", "cli/kinds-schemas.test.ts"),
+    counts("tests/cluster/serve/cozystack-api.yaml", "cluster/serve/guides.cluster.ts"),
+    counts("docs/guide/upgrade-a-chart.md", "pods/chart-guide.pods.ts"),
+  ]).not.toContain(false);
+  for (const path of ["tests/pods/drains.pods.ts", "docs/upgrading.md"])
+    for (const test of ["pods/chart-guide.pods.ts", "compat/kept/api.e2e.ts"])
+      expect(counts(path, test), path).toBe(false);
 });

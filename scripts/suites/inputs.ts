@@ -11,6 +11,7 @@ import { digest, WorkingTree } from "./working-tree.ts";
 
 /** These only say where something is, or choose among checks. What they lead to is among the inputs. */
 const notSettings = /^SLIPWAY_(?:CASES|CACHE_HOME|TEST_DATA|PODS_CONTEXT)$/;
+const settingName = /^(?:SLIPWAY_\w+|NODE_OPTIONS|TZ)$/;
 
 interface OnDisk {
   readonly digest: string;
@@ -33,7 +34,7 @@ export class Inputs {
   digestOf(check: Check): string {
     const { tag, commands, env, needs = [] } = check.suite;
     const variables = Object.entries({ ...process.env, ...env })
-      .filter(([name]) => (name.startsWith("SLIPWAY_") && !notSettings.test(name)) || name in (env ?? {}))
+      .filter(([name]) => (settingName.test(name) && !notSettings.test(name)) || name in (env ?? {}))
       .sort(([a], [b]) => a.localeCompare(b));
     const usesContext = needs.includes("pods") && !needs.includes("own-node");
     const context = (usesContext && process.env.SLIPWAY_PODS_CONTEXT) || undefined;

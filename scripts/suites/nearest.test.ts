@@ -1,8 +1,11 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { changedSince } from "./commit.ts";
 import { findNearest } from "./nearest.ts";
 import { ScratchRepository } from "./scratch-repository.ts";
 import type { Suite } from "./suite.ts";
+import { WorkingTree } from "./working-tree.ts";
 
 const usesKinds = 'import "@slipway/kinds";';
 const tiers: Record<string, Record<string, string>> = {
@@ -63,6 +66,13 @@ test("a test of another package is near if it is named like the changed folder",
     { name: "packages/kinds/src/take-over/plan.test.ts" },
     { name: "tests/cli/take-over.test.ts" },
   ]);
+});
+
+test("a deleted file leads to the tests that still name it", () => {
+  const { path } = new ScratchRepository(files);
+  rmSync(join(path, "docs/page.md"));
+  const nearest = findNearest(checks, ["docs/page.md"], new WorkingTree(path, ["docs/page.md"]));
+  expect(nearest).toMatchObject([{ name: "tests/manual.test.ts" }]);
 });
 
 test("a change is what has been committed, edited or added since the histories parted", () => {

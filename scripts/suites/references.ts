@@ -2,13 +2,15 @@
 import { posix } from "node:path";
 import { testFile } from "./suite.ts";
 
-export const isPage = (path: string): boolean => path.startsWith("docs/") || path.endsWith(".md");
+export const isPage = (path: string): boolean =>
+  path.startsWith("docs/") || (path.endsWith(".md") && !path.includes("/golden/"));
 const isModule = (path: string): boolean => /\.(?:tsx?|[mc][jt]s)$/.test(path);
+const isData = (path: string): boolean => !isModule(path) && !isPage(path);
 const withoutEnding = (path: string): string => path.replace(/\.\w+$/, "");
 
 const importPattern = /\b(?:from|import|import\(|require\()\s*"((?:\.|@slipway\/|slipway\/)[^"]*)"/g;
-/** What a quoted text begins with, or a template goes on with after a value, as far as it looks like a path. */
-const wordPattern = /(?<=["'`]|\}\/)[\w@./-]+/g;
+/** What a quoted text begins with, or a template goes on with after a value, as far as it looks like a path; and a fixture in a command. */
+const wordPattern = /(?<=["'`]|\}\/)[\w@./-]+|(?<= )tests\/[\w./-]+\.\w+/g;
 /** A line with one of these builds a path from a place in the repository, and not from a temporary folder. */
 const anchor = /import\.meta|\b(?:repository|root|thisCheckout)\b/;
 const listsFolder = /\b(?:readdir|glob|cp)(?:Sync)?\(/;
@@ -57,7 +59,9 @@ export class References {
   reachedFrom(entries: readonly string[], follows: (path: string) => boolean): Set<string> {
     const modules = new Set(entries.filter((path) => this.#paths.has(path)));
     const all: Mentions[] = [];
-    const reached = new Set(modules);
+    // Snapshots and paths that are computed have no name in the code, so the data in a test's folder always counts.
+    const own = new Set(entries.flatMap((path) => /^tests\/[^/]+(?=\/)/.exec(path) ?? []));
+    const reached = new Set([...own].flatMap((folder) => this.#below.get(folder) ?? []).filter(isData));
     for (const module of modules) {
       if (!isModule(module)) continue;
       const mentions = remember(this.#mentions, module, () => this.#findMentions(module));
@@ -100,8 +104,7 @@ export class References {
   #resolvePackage(specifier: string): string | undefined {
     const [, name, entry = ""] = /^(?:@slipway\/([^/]+)|slipway)(\/.*)?$/.exec(specifier) ?? [];
     const manifest = name === undefined ? "package.json" : `packages/${name}/package.json`;
-    if (!this.#paths.has(manifest)) return undefined;
-    const source = JSON.parse(this.#read(manifest)).exports?.[`.${entry}`]?.["slipway-source"];
+    const source = JSON.parse(this.#read(manifest) || "{}").exports?.[`.${entry}`]?.["slipway-source"];
     return typeof source === "string" ? posix.join(manifest, "..", source) : undefined;
   }
 }

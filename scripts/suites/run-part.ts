@@ -49,7 +49,7 @@ export async function runPart(part: Part, options: RunOptions): Promise<Outcome>
 }
 
 async function runVitest(part: Part, options: RunOptions): Promise<Outcome> {
-  const { suite, checks, args = [] } = part;
+  const { suite, checks } = part;
   const file = join(logs, `${part.name}.${process.pid}.json`);
   const command = [
     ...["node_modules/vitest/vitest.mjs", "run"],
@@ -57,7 +57,7 @@ async function runVitest(part: Part, options: RunOptions): Promise<Outcome> {
     `--maxWorkers=${part.args !== undefined && suite.tier === "quick" ? "100%" : 1}`,
     ...(suite.tag === undefined ? [] : [`--tagsFilter=${suite.tag}`]),
     ...new Set(checks.flatMap(({ files }) => files)),
-    ...args,
+    ...(part.args ?? ["--allowOnly=false", "--update=none"]), // a pass means the same here as in CI
   ];
   const env = { ...options.env };
   if (suite.cases !== undefined) env.SLIPWAY_CASES = checks.map(({ name }) => name).join();

@@ -29,7 +29,8 @@ export class WorkingTree {
   readonly #common: ReadonlySet<string>;
   readonly #commonDigest: string;
 
-  constructor(folder: string = root) {
+  /** @param deleted paths that tests may still name */
+  constructor(folder: string = root, deleted: readonly string[] = []) {
     const contents = new Map<string, Buffer>();
     for (const path of listFiles()) {
       const stats = lstatSync(join(folder, path), { throwIfNoEntry: false });
@@ -40,8 +41,12 @@ export class WorkingTree {
       this.#stamps.set(path, `${stats.mtimeMs}`);
       this.#digests.set(path, `${stats.mode & 0o100} ${digest(content)}`);
     }
-    this.references = new References(this.paths, (path) => contents.get(path)?.toString() ?? "");
-    const known = this.reachedFrom(this.paths.filter((path) => testFile.test(path)));
+    this.references = new References(
+      [...new Set([...this.paths, ...deleted])],
+      (path) => contents.get(path)?.toString() ?? "",
+    );
+    // The runner's own tests reach nearly everything through the table of suites, which says nothing about who else reads a file.
+    const known = this.reachedFrom(this.paths.filter((path) => testFile.test(path) && !path.startsWith("scripts/")));
     // Vitest's settings name the modules that it loads before every test.
     const loaded = this.reachedFrom(
       this.references.spelledOutIn("vitest.config.ts").filter((path) => !testFile.test(path)),

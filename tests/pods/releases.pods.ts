@@ -132,7 +132,8 @@ describe.for(Object.entries({ bad: chosen(badRows), blind: chosen(blindRows) }))
   afterAll(async () => {
     for (const trial of used) await trial[Symbol.asyncDispose]();
     const caught = harmed.filter((count) => count <= 1);
-    process.stdout.write(`${caught.length} of ${harmed.length} ${sort} releases harmed at most one tenant.\n`);
+    if (rows.length > 0)
+      process.stdout.write(`${caught.length} of ${harmed.length} ${sort} releases harmed at most one tenant.\n`);
   });
 });
 
