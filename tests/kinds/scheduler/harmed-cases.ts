@@ -86,6 +86,10 @@ export const harmedCases = Object.entries<History>({
   ),
   "the trees that have passed by luck return after the stop": lucky(rests("00000")),
   "they stay if the return of the first has not helped": lucky(rests("11100"), { returns: "in vain" }),
+  "they also stay if that tree stops the release again after a resume": lucky(
+    [...rests("11100"), { do: "resume", kind: "App" }, ...rests("11110")],
+    { returns: "in vain" },
+  ),
   "they stay without returnOnFailure": { ...lucky(rests("11110")), returns: undefined },
   "a fix ends the runs after a stop, and reaches all": lucky([stop, wait(1), app(2), ...rests("22222")]),
   "the trees of earlier waves that work keep the revision": apps(

@@ -127,14 +127,17 @@ function secondRoundOf(tree: Tree, failing: readonly MemberVerification[], relea
   return { tree, when: "again", subject: { ...after.subject, isRepeat: true }, sinceMs, verifications };
 }
 
-/** Whether the last return since the stop has helped, and since when. Of trees that have returned together, one has to work. */
+/**
+ * Whether the last return has helped, and since when. Of trees that have returned together, one has to work. A return at an earlier
+ * stop counts too, or each `resume` during an outage would send one more tree back.
+ */
 function lastReturnOf({ returns }: Release, stopMs: number): { awaited: Tree | undefined; sinceMs: number } {
-  const all = [...returns].filter(([, { returnedMs = 0 }]) => returnedMs >= stopMs);
+  const all = [...returns].filter(([, { returnedMs }]) => returnedMs !== undefined);
   const lastMs = Math.max(...all.map(([, { returnedMs = 0 }]) => returnedMs));
   const last = all.filter(([, { returnedMs }]) => returnedMs === lastMs);
   const working = last.find(([, { state }]) => state === "recovered");
   const [awaited] = all.find(([, { state }]) => state === "returning") ?? (working ? undefined : last[0]) ?? [];
-  return { awaited, sinceMs: working?.[1].sinceMs ?? stopMs };
+  return { awaited, sinceMs: Math.max(stopMs, working?.[1].sinceMs ?? 0) };
 }
 
 /** At most `maxWave` trees run at a time, and one of them for the second time. A postponed run takes no place from the others. */
