@@ -92,8 +92,8 @@ describe.concurrent("a moved tenant without a result", { timeout: 300_000 }, () 
     const { apply, status, refuseJobsAfterMove } = await platform("Ended", old, "ab");
     const [said] = await Promise.all([apply(1, next), refuseJobsAfterMove("b")]);
     expect(said).toMatch(/error: Ended: ended-b\/b has the new revision, but no result of verify.request/);
-    expect(await status()).toMatch(/Phase: +Complete/);
-    await apply(0, next);
+    expect(await status()).toMatch(/Phase: +Complete.*ended-b\/b .*it has no result/s);
+    expect(await apply(0, next)).toContain("ended-b/b has the new revision, but no result");
   });
 
   test("keeps approve waiting, and not approve --now", async () => {

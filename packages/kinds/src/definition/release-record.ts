@@ -50,8 +50,8 @@ export type ReleaseRecord = {
 
   /** The verifications that have had no result in trees that have moved. Commands wait for them. */
   readonly unverified?: readonly MissingResult[] | undefined;
-  /** What fails in the trees that their tenants have edited since the move. Commands name them. */
-  readonly failingAfterEdit?: readonly Harm[] | undefined;
+  /** The trees that fail with the new code, and do not stop the release. Commands name them. */
+  readonly failing?: readonly ToleratedFailure[] | undefined;
 
   /** Where the kind has stopped the release. A stop that an earlier version has stored lacks it, and sends no further tree back. */
   readonly stoppedAt?: StopNote | undefined;
@@ -111,6 +111,9 @@ export type MissingResult = Required<Harm> & {
   /** Whether the release still repeats the run, or the tree may just be restarting. */
   readonly mayCome: boolean;
 };
+
+/** `kind` and `key` are those of the tree's root. It has failed since a tenant's `edit`, or after a stop that a `resume` has ended. */
+export type ToleratedFailure = Harm & { readonly after: "edit" | "resume" };
 
 type PossibleFix = {
   /** The uid and the generation of the tree's root. */

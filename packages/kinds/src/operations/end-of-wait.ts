@@ -3,7 +3,7 @@
 import type { KubernetesObject } from "@slipway/objects";
 import { definitionStatusOf } from "../definition/definition-status.ts";
 import { listSome } from "../definition/names.ts";
-import type { Harm, MissingResult } from "../definition/release-record.ts";
+import type { MissingResult, ToleratedFailure } from "../definition/release-record.ts";
 import { kindPhaseOf } from "../release/stored/report.ts";
 
 export interface EndOfWait {
@@ -11,22 +11,22 @@ export interface EndOfWait {
   readonly missing: readonly MissingResult[];
   /** Whether one of them may still come, so that the command stays although the release rests at a gate. */
   readonly awaitsResult: boolean;
-  readonly failingAfterEdit: readonly Harm[];
+  /** The results that a release lacked which was complete before the command. They do not fail it, or no retry could succeed. */
+  readonly earlier: readonly MissingResult[];
+  readonly failing: readonly ToleratedFailure[];
 }
 
-/** @param before the definition as the command has found it. If its release was complete, an earlier command has reported on that. */
+/** @param before the definition as the command has found it */
 export function endOfWaitFor(definition: KubernetesObject, before: KubernetesObject | undefined): EndOfWait {
-  const [{ revision, rollout }, earlier] = [definitionStatusOf(definition), definitionStatusOf(before)];
-  const wasComplete = before !== undefined && kindPhaseOf(before) === "Complete" && earlier.revision === revision;
-  const reported = wasComplete ? earlier.rollout?.release : undefined;
-  const isNewBeside = (known: readonly Harm[] | undefined) => (harm: Harm) =>
-    !known?.some(({ kind, key }) => kind === harm.kind && key === harm.key);
-  const missing = rollout?.release?.unverified?.filter(isNewBeside(reported?.unverified)) ?? [];
-  return {
-    missing,
-    awaitsResult: rollout?.gate !== undefined && missing.some(({ mayCome }) => mayCome),
-    failingAfterEdit: rollout?.release?.failingAfterEdit?.filter(isNewBeside(reported?.failingAfterEdit)) ?? [],
-  };
+  const [{ revision, rollout }, found] = [definitionStatusOf(definition), definitionStatusOf(before)];
+  const wasComplete = before !== undefined && kindPhaseOf(before) === "Complete" && found.revision === revision;
+  const known = wasComplete ? found.rollout?.release?.unverified : undefined;
+  const { unverified = [], failing = [] } = rollout?.release ?? {};
+  const earlier = unverified.filter((each) => known?.some(({ kind, key }) => kind === each.kind && key === each.key));
+  const missing = unverified.filter((each) => !earlier.includes(each));
+  const awaitsResult = rollout?.gate !== undefined && missing.some(({ mayCome }) => mayCome);
+  // Nobody renews the failures of a complete release, so they may have been mended long ago.
+  return { missing, awaitsResult, earlier, failing: wasComplete ? [] : failing };
 }
 
 /** Whole sentences, or `""` if no result is missing. */
@@ -37,7 +37,8 @@ export function describeMissingResults([first, ...rest]: readonly MissingResult[
   return others.length === 0 ? fact : `${fact} A result is also missing for ${listSome(others, ", ", 50)}.`;
 }
 
-export function describeFailureAfterEdit({ key, verification, message }: Harm): string {
+export function describeToleratedFailure({ key, verification, message, after }: ToleratedFailure): string {
   const fact = verification === undefined ? "is not ready" : `fails ${verification}`;
-  return `${key} ${fact}, which has not stopped the release, because its tenant has edited it since the move: ${message}`;
+  const why = after === "edit" ? "its tenant has edited it since the move" : "that was resumed after the failure";
+  return `${key} ${fact}, which has not stopped the release, because ${why}: ${message}`;
 }

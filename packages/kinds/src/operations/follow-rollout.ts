@@ -16,7 +16,7 @@ import { lastCompletedRevision } from "../release/stored/revisions.ts";
 import { commandArgumentsOf } from "../release/view/words.ts";
 import { type WaitOptions, whileControllerRuns } from "./await-controller.ts";
 import { watchDefinition, whenDefinitionsSeen } from "./definitions.ts";
-import { describeFailureAfterEdit, describeMissingResults, endOfWaitFor } from "./end-of-wait.ts";
+import { describeMissingResults, describeToleratedFailure, endOfWaitFor } from "./end-of-wait.ts";
 
 interface FollowOptions extends WaitOptions {
   readonly hasFollowedOuter?: boolean | undefined;
@@ -110,7 +110,8 @@ export async function followRollout(
       saidMissing = trees;
       return undefined;
     }
-    for (const each of end.failingAfterEdit) onProgress(`${spec.kind}: ${describeFailureAfterEdit(each)}`);
+    if (end.earlier.length > 0) onProgress(`${spec.kind}: ${describeMissingResults(end.earlier)}`);
+    for (const each of end.failing) onProgress(`${spec.kind}: ${describeToleratedFailure(each)}`);
     if (missing.length > 0) {
       const advice = `To go back: ${remedy("Undo", target)}`;
       return { failure: `${describeMissingResults(missing)} The release has gone on without that. ${advice}` };

@@ -4,10 +4,10 @@ import { definitionStatusOf, type RolloutStatus } from "../definition/definition
 import type { ReconcileOutcome } from "../definition/outcome.ts";
 import { harmedTreesOf } from "./decide/harm.ts";
 import { nextReleaseState } from "./decide/next-state.ts";
-import { openQuestionsOf } from "./decide/open-questions.ts";
 import { returnLookMs } from "./decide/recovery.ts";
 import type { ScheduledRelease } from "./decide/schedule.ts";
 import { returnsOnFailure } from "./decide/settings.ts";
+import { unverifiedAndFailingOf } from "./decide/unverified-and-failing.ts";
 import type { Kind } from "./stored/kind.ts";
 import { formatReleaseState, unlessEmpty } from "./stored/release-state.ts";
 import { releaseReportOf } from "./view/report.ts";
@@ -45,7 +45,10 @@ export function statusWritesOf(all: readonly ScheduledRelease[]): readonly KindS
         return {
           kind,
           scheduled,
-          status: { ...formatReleaseState({ ...state, harmed, ...openQuestionsOf(kind, scheduled) }), ...report },
+          status: {
+            ...formatReleaseState({ ...state, harmed, ...unverifiedAndFailingOf(kind, scheduled) }),
+            ...report,
+          },
           outcome,
           isStable,
           delayMs: delayMs < Infinity ? delayMs : undefined,

@@ -3,6 +3,7 @@
 import { refOf } from "@slipway/objects/cluster";
 import { expect, onTestFailed, test } from "vitest";
 import { endOfWaitFor } from "../../../../packages/kinds/src/operations/end-of-wait.ts";
+import type { Live } from "../../support/live.ts";
 import { Platform } from "./platform.ts";
 
 const trees = ["bank/a", "bank/b", "bank/c", "bank/d"];
@@ -64,8 +65,12 @@ test.for(["resume Store", "undo Store"])(
     platform.erring.clear();
     expect(await platform.run(command)).toBeUndefined();
     await platform.rest();
-    if (command === "resume Store") expect(platform.says("Store")).toMatch(/^Ready: 4 of 4/);
-    else expect(harmed(platform)).not.toContain("bank/a");
+    if (command === "undo Store") return expect(harmed(platform)).not.toContain("bank/a");
+    expect(platform.says("Store")).toMatch(/^Ready: 4 of 4/);
+    expect(endOfWaitFor(platform.definitionOf("Store"), undefined).failing).toMatchObject([
+      { key: "bank/a", after: "resume" },
+      { key: "bank/b", after: "resume" },
+    ]);
   },
 );
 
@@ -142,6 +147,32 @@ test.for([
   expect(endOfWaitFor(platform.definitionOf("Store"), undefined)).toMatchObject({
     missing: [{ tree: "bank/b", verification: "verify.request" }],
     awaitsResult: false,
-    failingAfterEdit: failing,
+    failing: failing,
   });
+});
+
+test("a nested instance that is paused just after the move leaves its tree without a result", async () => {
+  await using platform = await start({ minReadySeconds: 10, maxWave: 1 }, []);
+  await platform.publish({ Store: verified });
+  await platform.withShops("bank/a", "bank/b");
+  await platform.publish({ Store: { ...verified, release: 1 }, Shop: { ...verified, release: 1 } });
+  await until(platform, () => platform.releases("bank/b") === "101");
+  const pause = [{ op: "add", path: "/metadata/annotations/slipway~1paused", value: "true" }] as const;
+  await platform.time.during(platform.cluster.client.patch(refOf(platform.find("Store", "bank/b-0") as Live), pause));
+  await platform.rest();
+  expect(platform.says("Shop")).toMatch(/^RolloutStopped: bank\/b: .*Paused/);
+  expect(endOfWaitFor(platform.definitionOf("Shop"), undefined).missing).toContainEqual(
+    expect.objectContaining({ tree: "bank/b", key: "bank/b-0", message: "it is paused" }),
+  );
+});
+
+test("a tree that fails after the stop does not make the revision stable after a resume", async () => {
+  await using platform = await start({ returnOnFailure: true, maxWave: 1 }, ["bank/a", "bank/b"]);
+  await platform.publish({ Store: 1 });
+  await until(platform, () => platform.releases("bank/b") === "100");
+  for (const key of trees) platform.erring.add(key);
+  await platform.rest();
+  expect(await platform.run("resume Store --skip bank/b-0")).toBeUndefined();
+  await platform.rest();
+  expect(platform.says("Store")).toMatch(/no instance has passed with the revision.*bank\/a/);
 });

@@ -32,6 +32,8 @@ export function judgeReturns(fleet: Fleet, fail: Fail): Judge {
   const skipped = new Set<string>();
   /** By kind, the trees that have returned from it, and have not worked with its new code since. */
   const owed = new Map(fleet.history.kinds.map((kind) => [kind, new Set<Tree>()]));
+  /** The trees that have returned since all last had passed. They go first in any order, although some have passed meanwhile. */
+  const retried = new Set<Tree>();
   /** Until when the leader's cache may show each revision as withdrawn, although a resume has brought it back. */
   const withdrawnUntilMs = new Map<string, number>();
   const cacheMs = fleet.history.timing?.cache ?? promptTiming.cache;
@@ -53,12 +55,14 @@ export function judgeReturns(fleet: Fleet, fail: Fail): Judge {
     // reference/return-on-failure.md: "Only the instances that the release has broken return"
     if (!fleet.history.returns || !harmed.has(tree) || fleet.codeOf(former).migrates)
       fail("only a harmed tree returns, and only where it may", `${tree.key} leaves ${former}`);
+    if ([...owed.values()].every(({ size }) => size === 0)) retried.clear();
     owed.get(kind)?.add(tree);
+    retried.add(tree);
   }
 
   function judgeMove(kind: KindName, tree: Tree, revision: string): void {
     const waiting = owed.get(kind) ?? new Set();
-    if (waiting.has(tree) || harmed.has(tree)) return;
+    if (waiting.has(tree) || harmed.has(tree) || (waiting.size > 0 && retried.has(tree))) return;
     for (const other of waiting) {
       const hasPassed = isLatest(kind, other) && !fails(other);
       // reference/return-on-failure.md: "nobody else moves until it has passed"

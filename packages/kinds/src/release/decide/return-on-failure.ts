@@ -25,6 +25,9 @@ import {
 /** How many trees are judged in one step, so that the first ones do not wait for the renders of all. */
 const judgedAtOnce = 10;
 
+/** An upgrade of the controller must not move a tree while a person is dealing with the stop. */
+const afterUpgrade: Hindrance = { why: "the release had stopped before the controller was upgraded" };
+
 export interface ReturnDecision {
   /** The entries after the step. */
   readonly returns: TreeReturns;
@@ -48,7 +51,7 @@ export function decideReturns(release: Release, step: Step, recheck: Recheck | u
     const hindered = stored?.state === "stays" ? stored : undefined;
     const fails = harmed.has(tree) || (hindered !== undefined && recheck?.suspects.has(tree));
     if (fails && needsVerdict(tree, stored, snapshot.nowMs)) {
-      const verdict = findHindrance(tree, release) ?? snapshot.wayBackOf?.(tree);
+      const verdict = (stop ? findHindrance(tree, release) : afterUpgrade) ?? snapshot.wayBackOf?.(tree);
       if (verdict === undefined) unrendered.push(tree);
       // The second failure of a suspect is too old once its hindrance has passed.
       else if (hindered && verdict === "safe" && !harmed.has(tree)) next = withoutHindrance(hindered);
@@ -63,7 +66,6 @@ export function decideReturns(release: Release, step: Step, recheck: Recheck | u
 
 /** A tree that is only on its way when another stops the release may still become ready, so only a lasting harm counts. */
 function shouldReturn(tree: Tree, release: Release, step: Step, stop: StopNote | undefined): boolean {
-  // An upgrade of the controller must not move a tree while a person is dealing with the stop.
   if (stop === undefined && !release.returns.has(tree)) return false;
   const harm = judgeHarm(tree, [{ release, step }]);
   if (!harm?.isLasting) return false;

@@ -18,7 +18,7 @@ import type { Release } from "./release.ts";
 import { stageOf } from "./settings.ts";
 import { closedGatesOf, type Gate, type TreeTarget, treeTargetOf, treeTargetWith } from "./target.ts";
 import { hasMoved, isDown, isOutOfService, lostRightsIn, type Member, membersWhere, type Tree } from "./trees.ts";
-import { type MemberVerification, regressionsOf } from "./verification-results.ts";
+import { failuresAfterStopIn, type MemberVerification, regressionsOf } from "./verification-results.ts";
 import { isRoundPassed, type Round, roundAfterMove, roundBeforeTurn } from "./verification-rounds.ts";
 
 interface Placed {
@@ -249,7 +249,8 @@ function failed(placed: Placed, release: Release): FailedStanding | undefined {
 
 function updated(placed: Placed): Standing {
   const proves = placed.members.filter((each) => hasMoved(each) && isAffected(each)).map(({ kind }) => kind);
-  return { is: "updated", ...placed, proves: isRoundPassed(placed.round) ? proves : [] };
+  const hasPassed = isRoundPassed(placed.round) && failuresAfterStopIn(placed.tree).length === 0;
+  return { is: "updated", ...placed, proves: hasPassed ? proves : [] };
 }
 
 function wasWorking({ instance: { change } }: Member): boolean {

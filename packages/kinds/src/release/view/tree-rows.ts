@@ -44,7 +44,8 @@ export function treeRowsOf(trees: readonly JudgedTree[], release: Release, hasNa
       verification: verdict === "stable" && verification !== "failed" ? undefined : verification,
       message: wayBack
         ? `it ${describeTreeReturn(standing.tree, wayBack)}`
-        : (describeTrouble(judged) ?? describeWait(standing, hasNamespaces)),
+        : (describeTrouble(judged) ??
+          (describeWait(standing, hasNamespaces) || describeMissingResult(standing, release))),
     };
   });
   const rank = ({ standing }: TreeRow): number => treeVerdicts.indexOf(standing);
@@ -65,6 +66,14 @@ function describeWait(standing: Standing, hasNamespaces: boolean): string {
   if (why && standing.is === "updated") return `${titleOfKind(member.kind)} ${member.instance.key} is left out: ${why}`;
   const gates = standing.is === "behind" && !standing.target.isUrgent && hasNamespaces ? describeGates(standing) : [];
   return gates.length === 0 ? (describeVerificationObstacle([standing]) ?? "") : `due ${gates.join(", ")}`;
+}
+
+/** The instance forgets why a run had no result once the release is complete. */
+function describeMissingResult({ tree }: Standing, { kinds }: Release): string {
+  const missing = kinds
+    .flatMap(({ state }) => state.unverified ?? [])
+    .find((each) => tree.some(({ kind, instance }) => kind.name === each.kind && instance.key === each.key));
+  return missing === undefined ? "" : `it has no result of ${missing.verification}: ${missing.message}`;
 }
 
 function verificationOf({ is, tree, round }: Standing): TreeRow["verification"] {

@@ -1,6 +1,6 @@
 /** What a release goes on without, and a command that waits for it must not pass over in silence. */
 
-import type { Harm, MissingResult } from "../../definition/release-record.ts";
+import type { Harm, MissingResult, ToleratedFailure } from "../../definition/release-record.ts";
 import { isKindStopped, type Kind, needsProof } from "../stored/kind.ts";
 import type { ReleaseState } from "../stored/release-state.ts";
 import { unlessEmpty } from "../stored/release-state.ts";
@@ -11,7 +11,9 @@ import type { ScheduledRelease } from "./schedule.ts";
 import type { Standing } from "./standing.ts";
 import type { Member } from "./trees.ts";
 import {
+  failuresAfterStopIn,
   type MemberVerification,
+  ranBeforeMove,
   resultAfterMove,
   verificationNamed,
   verificationsIn,
@@ -23,16 +25,16 @@ import { type Round, verificationsThatAre } from "./verification-rounds.ts";
 const [maxListed, maxMessage] = [50, 300];
 
 /** The lists outlast the release, because a command may first look once that is complete. */
-export function openQuestionsOf(
+export function unverifiedAndFailingOf(
   kind: Kind,
   { release, step, standings }: ScheduledRelease,
-): Pick<ReleaseState, "unverified" | "failingAfterEdit"> {
-  const { unverified = [], failingAfterEdit } = kind.state;
-  if (kind.isWithdrawn) return { unverified: undefined, failingAfterEdit: undefined };
+): Pick<ReleaseState, "unverified" | "failing"> {
+  const { unverified = [], failing } = kind.state;
+  if (kind.isWithdrawn) return { unverified: undefined, failing: undefined };
   const isActive = release.activeKinds.includes(kind);
+  const isStopped = release.activeKinds.some(isKindStopped);
   const awaited = step.do === "wait" && step.for === "postponed" ? step.rounds : [];
-  const judged =
-    isActive && !release.activeKinds.some(isKindStopped) ? standings.filter(({ tree }) => !isExcused(tree)) : [];
+  const judged = isActive && !isStopped ? standings.filter(({ tree }) => !isExcused(tree)) : [];
   const missing = [
     ...[...judged.map(({ round }) => round), ...awaited].flatMap(missingResultsIn),
     ...judged.flatMap((each) => missingResultsOfDown(each, release)),
@@ -43,7 +45,7 @@ export function openQuestionsOf(
   const all = [...present.values(), ...earlier.map((each) => ({ ...each, mayCome: false }))];
   return {
     unverified: limited(all),
-    failingAfterEdit: isActive ? limited(standings.flatMap(failureAfterEditOf)) : failingAfterEdit,
+    failing: isActive ? limited((isStopped ? [] : standings).flatMap(toleratedFailureOf)) : failing,
   };
 }
 
@@ -65,15 +67,20 @@ function missingResultsOfDown(standing: Standing, { snapshot }: Release): readon
     .map((each) => missingResultOf(each, "it is not ready", isSettling(standing.tree, snapshot.nowMs)));
 }
 
-/** A tree that is paused or held just after its move keeps the new code, and runs no verification either. */
-function missingResultsOfLeftOut({ is, tree, members }: Standing): readonly MissingResult[] {
+/** A tree or a member that is paused or held just after the move keeps the new code, and runs no verification either. */
+function missingResultsOfLeftOut({ is, tree }: Standing): readonly MissingResult[] {
   const hasNewCode = ({ kind, instance }: Member): boolean =>
     needsProof(kind) && instance.revision === kind.latest && instance.change?.state === "Changed";
-  const why = is === "leftOut" ? members.find(hasNewCode)?.leftOut : undefined;
-  if (why !== "paused" && why !== "held") return [];
+  const moved = tree.filter(hasNewCode);
+  const why = is === "leftOut" ? moved[0]?.leftOut : "paused";
+  if (moved.length === 0 || (why !== "paused" && why !== "held")) return [];
+  // A member that was paused all along has not been asked.
+  const isOwed = (each: MemberVerification): boolean =>
+    moved.some((member) => member === each.member || is === "leftOut" || ranBeforeMove(each, member));
   return tree
+    .filter(({ instance }) => !instance.isDeleted && (is === "leftOut" || !instance.isActive))
     .flatMap((member) => member.instance.verifications?.map(({ name }) => verificationNamed(member, name)) ?? [])
-    .filter((each) => each.form !== undefined && resultAfterMove(each) === undefined)
+    .filter((each) => each.form !== undefined && isOwed(each) && resultAfterMove(each) === undefined)
     .map((each) => missingResultOf(each, `it is ${why}`, false));
 }
 
@@ -97,17 +104,19 @@ function isStillMissing({ kind, key, verification, revisions, lastMs }: MissingR
   if (member === undefined || member.leftOut === "deleted" || member.leftOut === "skipped") return false;
   if (isExcused(member.tree) || verifiedTreeStateOf(member.tree).revisions !== revisions) return false;
   const stored = verificationNamed(member, verification);
-  return stored.form !== undefined && lastResultMsOf(stored) <= lastMs;
+  return stored.form !== undefined && !stored.hasPassedByHand && lastResultMsOf(stored) <= lastMs;
 }
 
 function lastResultMsOf({ after, again }: MemberVerification): number {
   return (again ?? after)?.endMs ?? 0;
 }
 
-function failureAfterEditOf(standing: Standing): Harm | readonly [] {
-  const harm = standing.is === "failed" && standing.blame === "edit" ? harmIn(standing.tree) : undefined;
+function toleratedFailureOf(standing: Standing): ToleratedFailure | readonly [] {
+  const isEdited = standing.is === "failed" && standing.blame === "edit";
+  const isSuspect = standing.is === "updated" && failuresAfterStopIn(standing.tree).length > 0;
+  const harm = isEdited || isSuspect ? harmIn(standing.tree) : undefined;
   const [{ kind, instance }] = standing.tree;
-  return harm ? { ...harm, kind: kind.name, key: instance.key } : [];
+  return harm ? { ...harm, kind: kind.name, key: instance.key, after: isEdited ? "edit" : "resume" } : [];
 }
 
 function idOf({ kind, key, verification }: MissingResult): string {
