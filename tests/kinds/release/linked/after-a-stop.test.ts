@@ -107,7 +107,7 @@ test("a nested instance returns although the tenant has edited its parent since 
   expect(platform.says("Store")).toMatch(/^RolloutStopped: .*bank\/a has returned to the previous revision, and works/);
 });
 
-test.for(["has passed by luck", "was edited"])(
+test.for(["has passed by luck", "was edited", "had to wait for its return"])(
   "an upgrade of the controller returns no tree that %s, if the release had stopped before",
   async (sort) => {
     await using platform = await start({ maxWave: 1 });
@@ -125,12 +125,28 @@ test.for(["has passed by luck", "was edited"])(
     await platform.time.during(
       platform.cluster.client.patch(status, [{ op: "remove", path: "/status/rollout/release/stoppedAt" }]),
     );
+    if (sort === "had to wait for its return") {
+      const tree = { kind: "shops.acme.example", key: "bank/c" };
+      const hindrance = { why: "its action is running", untilMs: 0 };
+      const entry = {
+        ...tree,
+        state: "stays",
+        sinceMs: 0,
+        harm: { ...tree, message: "" },
+        verifications: [],
+        hindrance,
+      };
+      const operations = [{ op: "add", path: "/status/rollout/release/returns", value: [entry] }] as const;
+      await platform.time.during(platform.cluster.client.patch(status, operations));
+    }
     await platform.publish({ Shop: verified }, 0, { maxWave: 1, returnOnFailure: true });
     const [releases, moves] = [platform.releases(...trees), platform.moves.length];
     platform.controller.start();
     await platform.rest(60_000);
     expect([platform.releases(...trees), platform.moves.length]).toEqual([releases, moves]);
-    expect(platform.says("Store")).toMatch(/^RolloutStopped/);
+    expect(platform.says("Store")).toMatch(
+      sort.includes("wait") ? /before the controller was upgraded/ : /^RolloutStopped/,
+    );
   },
 );
 
