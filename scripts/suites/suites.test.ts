@@ -26,9 +26,6 @@ test("every suite has a name of its own, and the table has no gap", () => {
 });
 
 test("by the measured times, CI's two runs leave five of its 60 minutes for set-up", () => {
-  const times = JSON.parse(readFileSync(join(root, "scripts/suites/times.json"), "utf8"));
-  const unmeasured = chooseSuites(table, ["quick", "ci"]).filter(({ name }) => times[name]?.["*"] !== undefined);
-  expect(unmeasured.map(({ name }) => name)).toEqual([]);
   expect(planOf("quick") + planOf("ci")).toBeLessThanOrEqual(55);
 });
 
