@@ -15,10 +15,7 @@ export function describeUpgrades(platform: () => Platform): void {
   const start = (habit: Parameters<typeof upgradeScene>[2], names?: string[]) =>
     upgradeScene(platform(), folder, habit, names);
 
-  // The report of skipped tests takes its reason from this title.
-  const why = helm === undefined ? "needs helm" : "needs the long tier to run in full";
-
-  describe.skipIf(helm === undefined)(`the next version of a chart (${why})`, { timeout: 300_000 }, () => {
+  describe.skipIf(helm === undefined)("the next version of a chart (needs helm)", { timeout: 300_000 }, () => {
     test.each([
       ["renames its claim", "*-notes-disk1"],
       ["renames its StatefulSet and claim template", "disk1-*-notes-db1-0"],
@@ -39,7 +36,8 @@ export function describeUpgrades(platform: () => Platform): void {
     test("a Deployment gets the claim of a StatefulSet, once that is adopted", async () => {
       const { kind, refusal, upgrade, undo, runs } = await start("turns a StatefulSet into a Deployment");
       const [line = ""] = linesIn(await refusal());
-      const [, key = "", value = ""] = /annotate it with (\S+)=(\S+)\. /.exec(await refusal(line)) ?? [];
+      const [, key = "", value = ""] =
+        /kubectl annotate .* (slipway\/adopt-into)=([\w./-]*\w)/.exec(await refusal(line)) ?? [];
       const metadata = { name: "data-shop-notes-0", namespace: kind.namespace, annotations: { [key]: value } };
       await platform().admin.apply(
         { apiVersion: "v1", kind: claims.kind, metadata },

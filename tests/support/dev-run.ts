@@ -87,7 +87,8 @@ export async function startServing(
 
 /** `slipway dev`, until it is ready. Unless `args` say otherwise, no controller adds objects of its own and no definitions are loaded. */
 export async function startDev(folder: string, args: readonly string[]): Promise<DevRun> {
-  const plain = ["dev", "--port", "0", "--workloads", "none", "--no-definitions"];
+  const plain = ["dev", "--port", "0", "--workloads", "none"];
+  if (!args.includes("--definitions")) plain.push("--no-definitions");
   const run = await startServing(folder, [...plain, ...args], "kubectl get");
   const kubeconfig = /KUBECONFIG=(\S+)/.exec(run.stdout())?.[1]?.replace("$PWD", folder) ?? "";
   const client = await HttpsClient.fromKubeconfig(kubeconfig);
