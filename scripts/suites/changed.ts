@@ -6,6 +6,7 @@ import { split } from "./parts.ts";
 import { print, printNames, printTotal } from "./print.ts";
 import { type Limits, runAndRecord } from "./run-and-record.ts";
 import { bySuite, type Check, checksOf, type Suite } from "./suite.ts";
+import { minutesOf } from "./times.ts";
 import { WorkingTree } from "./working-tree.ts";
 
 const MINUTES = 5;
@@ -27,7 +28,7 @@ export async function runChanged(
     ...findNearest(whole, changed, new WorkingTree(root, changed)),
   ];
   if (onlyLists) {
-    for (const { name } of checks) print(name);
+    for (const check of checks) print(`${minutesOf([check]).toFixed(1).padStart(4)} min  ${check.name}`);
     return 0;
   }
   const rankOf = ([first]: readonly Check[]): number => checks.indexOf(first as Check);

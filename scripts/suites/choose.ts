@@ -34,9 +34,14 @@ export function chooseChecks(table: readonly Suite[], names: readonly string[], 
  * Any other test file is named in full, and gets the needs of its suite.
  */
 export function chooseFiles(table: readonly Suite[], args: readonly string[]): Part {
-  const others = args
-    .filter((arg) => testFile.test(arg) && !/\.test\.tsx?$/.test(arg))
+  const named = args
+    .filter((arg) => testFile.test(arg))
     .map((arg) => relative(root, resolve(arg)).replaceAll(sep, "/"));
+  const others = named.filter((path) => !/\.test\.tsx?$/.test(path));
+  // Vitest takes a part of a path too, and passes over one that matches nothing.
+  const all = named.length > 1 ? findFiles(["**/*.{ts,tsx}"]) : undefined;
+  const unknown = named.find((path) => all?.every((file) => !file.includes(path)));
+  if (unknown !== undefined) throw new SetupError(`There is no test file ${unknown}. Check its path.`);
   const chosen = { name: "files", checks: [], minutes: 0 };
   if (others.length === 0)
     return {

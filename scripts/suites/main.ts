@@ -12,7 +12,7 @@ import { printRelease, runRelease } from "./release.ts";
 import { type Limits, runAndRecord, withdrawFailed } from "./run-and-record.ts";
 import { bySuite, type Check, findGaps } from "./suite.ts";
 import { table } from "./table.ts";
-import { minutesOf, renewTimes, saveTimes, timesFile } from "./times.ts";
+import { minutesOf, saveTimes, timesFile } from "./times.ts";
 
 const usage = `npm test [-- FILE…]                 runs the quick suites, or some files; further arguments are Vitest's
 npm run check [-- NAME…]            runs what CI runs, or the suites or tiers of these names
@@ -20,7 +20,7 @@ npm run check -- changed [COMMIT]   runs, for five minutes, what is nearest to t
 npm run check -- release            runs what a release has to pass, apart from what has passed with the same inputs
 npm run test:long [-- NAME…]        runs these long suites, or all that are owed, first those longest without a pass
 
-  --list           shows the suites instead of running them
+  --list           runs nothing, and shows what would run and what is owed; npm run check -- --list shows every tier
   --minutes N      starts only what fits into that time, and stops when it is up
   --context NAME   runs pods in that context of your kubeconfig, and installs and removes Slipway's controller there.
                    The images are loaded into a cluster of kind. Load \`npm run testbed -- images\` into any other.
@@ -73,8 +73,14 @@ async function runNamed(script: string, args: string[], signal: AbortSignal): Pr
   if (gaps.length > 0) throw new SetupError([...gaps, "Correct scripts/suites/table.ts."].join("\n"));
 
   if (values["save-times"]) {
-    saveTimes(renewTimes(table));
-    print(`${timesFile} now has the times of this machine's latest passes.`);
+    const kept = saveTimes(table);
+    print(
+      `${timesFile} now has this machine's latest times for ${table.length - kept.length} of ${table.length} suites.`,
+    );
+    printNames(
+      "These of CI have not passed here, and keep their times",
+      kept.filter(({ tier }) => tiersOf.check?.includes(tier)),
+    );
     return 0;
   }
   if (positionals[0] === "changed") {

@@ -68,6 +68,12 @@ test("a test of another package is near if it is named like the changed folder",
   ]);
 });
 
+test("among the tests of a folder, those that quote the changed file's name come first", () => {
+  const repository = new ScratchRepository({ ...files, "tests/cli/take-over.test.ts": 'run("delete shop");' });
+  const [first] = findNearest(checks, ["packages/cli/src/commands/delete.ts"], repository.readTree());
+  expect(first?.name).toBe("tests/cli/take-over.test.ts");
+});
+
 test("a deleted file leads to the tests that still name it", () => {
   const { path } = new ScratchRepository(files);
   rmSync(join(path, "docs/page.md"));

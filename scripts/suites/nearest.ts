@@ -22,7 +22,9 @@ export function findNearest(checks: readonly Check[], changed: readonly string[]
     const isOfTests = changed.some((path) => !path.startsWith("packages/") && reached.has(path));
     const imports = distance !== undefined && (check.suite.tier === "quick" || distance === 1 || isOfTests);
     if (!imports && !(likeness > 0 && file.startsWith("tests/"))) return [];
-    return [{ check, score: likeness + (distance === undefined ? 0 : 4 / distance ** 2) }];
+    // A command has the name of its file, and its tests quote that.
+    const quotes = sources.some((source) => tree.references.quotes(file, placeOf(source).at(-1) ?? ""));
+    return [{ check, score: likeness + Number(quotes) + (distance === undefined ? 0 : 4 / distance ** 2) }];
   });
   return scored
     .sort((a, b) => b.score - a.score || minutesOf([a.check]) - minutesOf([b.check]))

@@ -30,7 +30,7 @@ export function byOldestPass(checks: readonly Check[]): Check[] {
 /** Returns a line for each suite that has an owed check. */
 export function describeOwed(owed: readonly Check[]): string[] {
   return [...bySuite(owed)].map(([suite, some]) => {
-    const minutes = `${Math.ceil(minutesOf(some))} min`;
+    const minutes = `${Math.max(1, Math.round(minutesOf(some)))} min`;
     return `${suite.name} (${[...describeShare(suite, some), minutes].join(", ")}) ${describeLastPass(suite, some)}`;
   });
 }
@@ -49,6 +49,6 @@ function describeLastPass(suite: Suite, some: readonly Check[]): string {
   const passes = some.flatMap(({ name }) => latest.get(name) ?? []).sort((a, b) => a.time.localeCompare(b.time));
   const [oldest] = passes.length === some.length ? passes : [];
   return oldest === undefined
-    ? "has not passed here"
-    : `last passed on ${oldest.time.slice(0, 10)} at ${oldest.commit}`;
+    ? "has no pass here"
+    : `last passed with other inputs, on ${oldest.time.slice(0, 10)} at ${oldest.commit}`;
 }

@@ -50,6 +50,11 @@ export class References {
     );
   }
 
+  /** Whether one of a module's quoted texts begins with this word. */
+  quotes(module: string, word: string): boolean {
+    return remember(this.#mentions, module, () => this.#findMentions(module)).words.has(word);
+  }
+
   /** Returns the files whose paths a module has in full. */
   spelledOutIn(module: string): string[] {
     return [...this.#read(module).matchAll(wordPattern)].map(([word]) => word).filter((word) => this.#paths.has(word));

@@ -9,7 +9,7 @@ import { findPassed, runAndRecord, withdrawFailed } from "./run-and-record.ts";
 import type { Result } from "./run-parts.ts";
 import { ScratchRepository } from "./scratch-repository.ts";
 import { checksOf, type Suite } from "./suite.ts";
-import { renewTimes } from "./times.ts";
+import { renewTimes, saveTimes } from "./times.ts";
 
 let repository: ScratchRepository;
 let printed: string;
@@ -154,9 +154,9 @@ test("the oldest pass comes first, and a damaged record is no pass", () => {
   recordPasses(old, [passOf(old.name, {})]);
   appendFileSync(at(`slipway/passes/${damaged.name}.jsonl`), '\n{"version":1,"check');
   expect(describeOwed(byOldestPass(findOwed(checks, inputs).owed))).toEqual([
-    "fake-release-damaged (1 min) has not passed here",
-    "fake-release-old (1 min) last passed on 2026-01-01 at aaa",
-    "fake-release-recent (1 min) last passed on 2026-02-01 at aaa",
+    "fake-release-damaged (1 min) has no pass here",
+    "fake-release-old (1 min) last passed with other inputs, on 2026-01-01 at aaa",
+    "fake-release-recent (1 min) last passed with other inputs, on 2026-02-01 at aaa",
   ]);
   recordPasses(damaged, [passOf(damaged.name, {})]);
   expect(readPasses(damaged)).toHaveLength(1);
@@ -167,6 +167,7 @@ test("the times are renewed from the latest passes, and an estimate stays until 
   const files: Suite = { name: "files", tier: "ci", files: [first, second] };
   const cases: Suite = { name: "cases", tier: "long", cases: () => ["1"] };
   const old = { files: { "*": 5, "gone.test.ts": 7 }, gone: { "*": 1 } };
+  expect(() => saveTimes([files, cases])).toThrow("Nothing has passed");
   recordPasses(files, [passOf(first, { seconds: 9 }), passOf(first, { seconds: 1.26 })]);
   recordPasses(cases, [passOf("7", { seconds: 2 }), passOf("8", { seconds: 4 })]);
   expect(renewTimes([files, cases], old)).toEqual({ files: { [first]: 1.3, "*": 5 }, cases: { "*": 3 } });

@@ -26,6 +26,9 @@ test("every suite has a name of its own, and the table has no gap", () => {
 });
 
 test("by the measured times, CI's two runs leave five of its 60 minutes for set-up", () => {
+  const times = JSON.parse(readFileSync(join(root, "scripts/suites/times.json"), "utf8"));
+  const unmeasured = chooseSuites(table, ["quick", "ci"]).filter(({ name }) => times[name]?.["*"] !== undefined);
+  expect(unmeasured.map(({ name }) => name)).toEqual([]);
   expect(planOf("quick") + planOf("ci")).toBeLessThanOrEqual(55);
 });
 
@@ -102,6 +105,10 @@ test("cases are chosen only of a suite that is named, and a wrong one is refused
   expect(chooseChecks(some, ["a"], ["z", "x"])).toMatchObject([{ name: "x" }, { name: "z" }]);
   expect(chooseChecks(some, ["a", "long"], ["z"])).toHaveLength(3);
   expect(() => chooseChecks(some, ["a"], ["w"])).toThrow('has no case "w". SLIPWAY_CASES takes x,y,z.');
+});
+
+test("a mistyped file beside a right one is refused", () => {
+  expect(() => chooseFiles(table, ["nearest.test.ts", "naerest.test.ts"])).toThrow("no test file naerest.test.ts");
 });
 
 test("a file gets the needs of its suite, unless it is a unit test", () => {
